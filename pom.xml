@@ -122,6 +122,7 @@
     <jackson.version>3.1.5</jackson.version>
     <!-- A transitive dependency of Vert.x, Kafka and stock clients. Mainstay's code does not use it. -->
     <jackson2.version>2.21.7</jackson2.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>

@@ -23,6 +23,9 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${fabric8.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${fabric8.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>${fabric8.version}</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -1,9 +1,21 @@
 # Generated from the chart in packaging/helm with its default values, and checked by a test. Set a password in the Secret before you apply it.
+---
+# Evict at most one pod at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "mainstay"
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
+---
 apiVersion: v1
 kind: Secret
 metadata:
   name: mainstay-first-user
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
 stringData:
   # Password of the user admin. The node is reachable over the network, so it does not start without one.
   password: ""
@@ -13,8 +25,8 @@ stringData:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: mainstay
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  name: "mainstay"
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
 data:
   mainstay.yaml: "log.format: json\n"
 ---
@@ -22,67 +34,70 @@ data:
 apiVersion: v1
 kind: Service
 metadata:
-  name: mainstay
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  name: "mainstay"
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
 spec:
-  selector: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  selector: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
   ports:
-    - {name: http, port: 8700, targetPort: http}
-    - {name: eureka, port: 8761, targetPort: eureka}
-    - {name: grpc, port: 8701, targetPort: grpc}
     - {name: amqp, port: 5672, targetPort: amqp}
-    - {name: zookeeper, port: 2181, targetPort: zookeeper}
-    - {name: gateway, port: 8000, targetPort: gateway}
-    - {name: kafka, port: 9092, targetPort: kafka}
     - {name: dtm, port: 36789, targetPort: dtm}
     - {name: dtm-grpc, port: 36790, targetPort: dtm-grpc}
-    - {name: seata, port: 8091, targetPort: seata}
+    - {name: eureka, port: 8761, targetPort: eureka}
+    - {name: gateway, port: 8000, targetPort: gateway}
+    - {name: grpc, port: 8701, targetPort: grpc}
+    - {name: http, port: 8700, targetPort: http}
+    - {name: kafka, port: 9092, targetPort: kafka}
     - {name: management, port: 15672, targetPort: management}
     - {name: metrics, port: 15692, targetPort: metrics}
+    - {name: seata, port: 8091, targetPort: seata}
+    - {name: zookeeper, port: 2181, targetPort: zookeeper}
 ---
 # Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
   name: mainstay-nodes
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay", app.kubernetes.io/component: nodes}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  selector: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
   ports:
     - {name: http, port: 8700, targetPort: http}
     - {name: peer, port: 7000, targetPort: peer}
 ---
-# Evict at most one pod at a time.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: mainstay
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: mainstay
-  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+  name: "mainstay"
+  labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
 spec:
   serviceName: mainstay-nodes
   replicas: 1
   # Start the pods in parallel, because a cluster node is not ready until it has found the others.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+    matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
+      labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
+      annotations:
+        checksum/config: "2ec6c73393591214b7cf024e0a43587cb82aab1ccdd070d77aa4d3ed61469db4"
     spec:
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
+      enableServiceLinks: false
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}}}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -92,7 +107,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: mainstay
-          image: mainstay:0.3.0
+          image: "mainstay:0.3.0"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -101,36 +116,36 @@ spec:
             - name: MAINSTAY_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: MAINSTAY_NEW_PASSWORD
-              valueFrom:
-                secretKeyRef: {name: mainstay-first-user, key: password}
+              valueFrom: {secretKeyRef: {name: "mainstay-first-user", key: password}}
             - {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
-            # The heap's share of the pod's memory. Direct buffers can use the same amount again.
-            - {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40"}
+            # Direct buffers can use as much memory as the heap. A restarted pod has a new address, so DNS is cached briefly.
+            - {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
           ports:
-            - {name: http, containerPort: 8700}
-            - {name: eureka, containerPort: 8761}
-            - {name: grpc, containerPort: 8701}
             - {name: amqp, containerPort: 5672}
-            - {name: zookeeper, containerPort: 2181}
-            - {name: gateway, containerPort: 8000}
-            - {name: kafka, containerPort: 9092}
             - {name: dtm, containerPort: 36789}
             - {name: dtm-grpc, containerPort: 36790}
-            - {name: seata, containerPort: 8091}
+            - {name: eureka, containerPort: 8761}
+            - {name: gateway, containerPort: 8000}
+            - {name: grpc, containerPort: 8701}
+            - {name: http, containerPort: 8700}
+            - {name: kafka, containerPort: 9092}
             - {name: management, containerPort: 15672}
             - {name: metrics, containerPort: 15692}
+            - {name: seata, containerPort: 8091}
+            - {name: zookeeper, containerPort: 2181}
             - {name: peer, containerPort: 7000}
-          # Startup reads the journal first. 30 minutes are enough for 1,000 GB.
+          # Allows 30 minutes for replaying the journal and waiting for the other nodes.
           startupProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: "/readyz?local=true", port: http, scheme: HTTP}
             periodSeconds: 2
+            timeoutSeconds: 2
             failureThreshold: 900
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: "/readyz?local=true", port: http, scheme: HTTP}
             periodSeconds: 5
             timeoutSeconds: 3
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -143,7 +158,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
-          configMap: {name: mainstay}
+          configMap: {name: "mainstay"}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

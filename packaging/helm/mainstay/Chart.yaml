@@ -1,6 +1,6 @@
 apiVersion: v2
 name: mainstay
-description: Eureka-compatible service registry and RabbitMQ-compatible message broker, as a single node or a cluster.
+description: Service registry, message queues and topics, coordination, API gateway and distributed transactions in one server.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

@@ -1,15 +1,54 @@
 # The image built by `./mainstay package`, pushed to your own registry.
 image: mainstay:0.3.0
+imagePullSecrets: []
+# Number of nodes. Three tolerate the loss of one, and each further node adds capacity.
+# Run `mainstay cluster remove` before you lower it; see docs/operations/kubernetes.md.
+nodes: 1
+
 # Password of the first user, admin. Required, but applied only if the node has no users yet.
 firstUserPassword: ""
-# Number of nodes: 1, or 3 to tolerate the loss of any one node.
-nodes: 1
 # Required for more than one node. Generate it with 'openssl rand -hex 16'.
 clusterSecret: ""
-# Size of each node's volume. It cannot be reduced later.
+# Your own Secret with the keys `password` and `cluster`, in place of the two values above.
+existingSecret: ""
+
+# Size and class of each node's volume; an empty class is the default one. Both are fixed at installation.
 storage: 10Gi
+storageClass: ""
 memory: 1Gi
 cpu: 500m
-# The content of mainstay.yaml; see docs/reference/configuration.md.
+# The content of mainstay.yaml; see docs/reference/configuration.md. A change restarts the pods one by one.
 config: |
   log.format: json
+
+# One pod per machine, and equal numbers per zone: required, preferred or none.
+antiAffinity: preferred
+zoneSpread: preferred
+nodeSelector: {}
+tolerations: []
+# local: a pod stays ready without a quorum, so that the registry stays available. quorum: it does not.
+readiness: local
+clusterDomain: cluster.local
+
+tls:
+  # A Secret of type kubernetes.io/tls. Setting it turns TLS on.
+  secret: ""
+  # Closes the plaintext ports.
+  required: true
+
+externalKafka:
+  # Setting it gives each pod a LoadBalancer Service, which Kafka clients reach as POD.DOMAIN:9094.
+  domain: ""
+  serviceAnnotations: {}
+
+serviceMonitor:
+  # A Secret whose key `token` is the token of a VIEWER. Setting it creates a ServiceMonitor.
+  tokenSecret: ""
+  # The key of the CA in tls.secret; empty for a public CA.
+  caKey: ca.crt
+  labels: {}
+
+# Additions to each pod, in Kubernetes' own syntax.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

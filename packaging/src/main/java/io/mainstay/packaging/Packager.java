@@ -81,7 +81,7 @@ public final class Packager {
             buildArchive(program);
             buildDebianPackage(program);
             buildImage(program, work.resolve("image"));
-            buildKubernetesFiles();
+            buildDeploymentFiles();
         } finally {
             deleteRecursively(work);
         }
@@ -186,14 +186,14 @@ public final class Packager {
         return config;
     }
 
-    private void buildKubernetesFiles() throws IOException {
+    private void buildDeploymentFiles() throws IOException {
         Path chart = to.resolve("mainstay-chart-" + version + ".tgz");
         TarWriter.gzip(
                 new PackageFileTree()
                         .addTree("mainstay", checkout.resolve("packaging/helm/mainstay")),
                 chart);
         reportArtifact(chart);
-        for (String name : List.of("kubernetes/mainstay.yaml", "Dockerfile")) {
+        for (String name : List.of("kubernetes/mainstay.yaml", "Dockerfile", "compose.yaml")) {
             Path source = checkout.resolve("packaging").resolve(name);
             Path file = to.resolve(source.getFileName());
             Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);

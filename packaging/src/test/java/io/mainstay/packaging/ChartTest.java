@@ -1,94 +1,59 @@
 package io.mainstay.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.cli.CliJson;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.junit.jupiter.api.io.TempDir;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The chart only substitutes values, so the `kubectl` manifests must equal the chart rendered with
-/// its defaults. `-Dmainstay.write-docs=true` regenerates them.
+/// Checks the rendered manifests. `-Dmainstay.write-docs=true` regenerates those for `kubectl`.
 class ChartTest {
 
-    private static final Path CHART = Path.of("helm/mainstay");
     private static final Path MANIFESTS = Path.of("kubernetes/mainstay.yaml");
-    private static final Pattern PLACEHOLDER =
-            Pattern.compile("\\{\\{ \\.(Release\\.Name|Values\\.(\\w+))( \\| quote)? }}");
-    private static final Pattern MULTI_NODE_BLOCK =
-            Pattern.compile(
-                    "\\{\\{- if gt \\(int \\.Values\\.nodes\\) 1 }}.*?\\{\\{- end }}\n",
-                    Pattern.DOTALL);
     private static final String HEADER =
             "# Generated from the chart in packaging/helm with its default values, and checked by a test. Set a password in the Secret before you apply it.\n";
 
-    private static Map<?, ?> yaml(Path file) throws IOException {
-        return (Map<?, ?>)
-                new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
-    }
-
-    private static String renderWithDefaults() throws IOException {
-        Map<?, ?> values = yaml(CHART.resolve("values.yaml"));
-        String template = Files.readString(CHART.resolve("templates/mainstay.yaml"));
-        Matcher place = PLACEHOLDER.matcher(MULTI_NODE_BLOCK.matcher(template).replaceAll(""));
-        return HEADER
-                + place.replaceAll(
-                        found -> {
-                            String text =
-                                    found.group(2) == null
-                                            ? "mainstay"
-                                            : String.valueOf(values.get(found.group(2)));
-                            return Matcher.quoteReplacement(
-                                    found.group(3) == null ? text : CliJson.write(text));
-                        });
-    }
+    @TempDir Path directory;
 
     @Test
     void theManifestsAreTheChartWithItsDefaults() throws IOException {
-        String filled = renderWithDefaults();
-        assertThat(filled).doesNotContain("{{");
-        if (Boolean.getBoolean("mainstay.write-docs")) {
-            Files.writeString(MANIFESTS, filled);
-        }
-        assertThat(MANIFESTS).hasContent(filled);
-    }
-
-    @Test
-    void everyManifestIsYamlWithItsKind() throws IOException {
-        List<Object> kinds = new ArrayList<>();
-        for (Object document :
-                new Load(LoadSettings.builder().build()).loadAllFromString(renderWithDefaults())) {
-            kinds.add(((Map<?, ?>) document).get("kind"));
-        }
-        assertThat(kinds)
-                .containsExactly(
+        RenderedChart chart = RenderedChart.of("mainstay");
+        assertThat(chart.resources())
+                .extracting(HasMetadata::getKind)
+                .containsExactlyInAnyOrder(
                         "Secret",
                         "ConfigMap",
                         "Service",
                         "Service",
                         "PodDisruptionBudget",
                         "StatefulSet");
+        // Versions of Helm differ in empty lines.
+        String expected = HEADER + chart.text().replaceAll("(?m)^(# Source: .*)?\n", "");
+        if (Boolean.getBoolean("mainstay.write-docs")) {
+            Files.writeString(MANIFESTS, expected);
+        }
+        assertThat(MANIFESTS).hasContent(expected);
     }
 
-    /// TLS ports need a certificate, and the inter-node port needs an invitation. The operator who
-    /// configures them also exposes them.
     @Test
-    void everyDocumentedPortIsExposedInEveryContainer() throws IOException {
+    void everyDocumentedPlaintextPortIsExposedInEveryContainer() throws IOException {
         Pattern row = Pattern.compile("\\| `([a-z0-9-]+)\\.port` \\| `(\\d+)` .*");
         List<String> ports =
                 Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
@@ -102,70 +67,104 @@ class ChartTest {
         assertThat(Packager.PORTS).containsExactlyInAnyOrderElementsOf(ports);
         assertThat(Files.readString(Path.of("Dockerfile")))
                 .contains("EXPOSE " + String.join(" ", Packager.PORTS));
-        assertThat(renderWithDefaults())
+        assertThat(RenderedChart.of("mainstay").text())
                 .contains(ports.stream().map(port -> "containerPort: " + port + "}").toList())
                 .contains(ports.stream().map(port -> "port: " + port + ", target").toList());
     }
 
-    /// Renders the chart with helm itself, as users do.
     @Test
-    void threeNodesGetTheSeedListAndTheClusterSecret() throws IOException {
-        boolean there = helm() != null;
-        if (!there && "true".equals(System.getenv("MAINSTAY_CI"))) {
-            throw new IllegalStateException("needed: helm");
-        }
-        assumeTrue(there, "helm");
-        String made =
-                ExternalCommandRunner.run(
-                        String.valueOf(helm()),
-                        "template",
+    void productionValuesReachTheManifests() throws IOException {
+        RenderedChart chart = RenderedChart.production(directory, "zoneSpread=required");
+        PodSpec pod = chart.pod().getSpec();
+
+        assertThat(chart.all(Secret.class)).isEmpty();
+        assertThat(chart.statefulSet().getSpec().getReplicas()).isEqualTo(3);
+        assertThat(chart.statefulSet().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
+        assertThat(chart.statefulSet().getSpec().getVolumeClaimTemplates())
+                .extracting("spec.storageClassName")
+                .containsExactly("ssd");
+        assertThat(
+                        pod.getAffinity()
+                                .getPodAntiAffinity()
+                                .getRequiredDuringSchedulingIgnoredDuringExecution())
+                .extracting("labelSelector.matchLabels")
+                .containsExactly(chart.pod().getMetadata().getLabels());
+        assertThat(pod.getTopologySpreadConstraints())
+                .extracting("whenUnsatisfiable")
+                .containsExactly("DoNotSchedule");
+        assertThat(chart.all(Service.class))
+                .hasSize(5)
+                .flatMap(service -> service.getSpec().getPorts())
+                .allMatch(port -> port.getPort() == chart.port(port.getTargetPort().getStrVal()));
+        Map<String, String> scraped =
+                chart.all(ServiceMonitor.class).getFirst().getSpec().getSelector().getMatchLabels();
+        assertThat(chart.all(Service.class))
+                .filteredOn(
+                        service ->
+                                service.getMetadata()
+                                        .getLabels()
+                                        .entrySet()
+                                        .containsAll(scraped.entrySet()))
+                .extracting("metadata.name")
+                .containsExactly("mainstay-prod-nodes");
+    }
+
+    @Test
+    void changedConfigRestartsPodsButAddedNodesDoNot() throws IOException {
+        PodTemplateSpec three = RenderedChart.production(directory, "nodes=3").pod();
+
+        assertThat(RenderedChart.production(directory, "nodes=100").pod()).isEqualTo(three);
+        assertThat(RenderedChart.production(directory, "config=log.level: debug").pod())
+                .isNotEqualTo(three);
+    }
+
+    @Test
+    void valuesOfTheEarlierChartSuffice() throws IOException {
+        RenderedChart chart =
+                RenderedChart.of(
                         "try",
-                        CHART.toString(),
                         "--set",
-                        "nodes=3,clusterSecret=0123456789abcdef0123");
-        Map<?, ?> set = Map.of();
-        Map<?, ?> secret = Map.of();
-        for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(made)) {
-            Map<?, ?> manifest = (Map<?, ?>) document;
-            set = "StatefulSet".equals(manifest.get("kind")) ? manifest : set;
-            secret = "Secret".equals(manifest.get("kind")) ? manifest : secret;
-        }
-        assertThat(at(secret, "stringData", "cluster")).isEqualTo("0123456789abcdef0123");
-        assertThat(at(set, "spec", "replicas")).isEqualTo(3);
-        assertThat(at(set, "spec", "podManagementPolicy")).isEqualTo("Parallel");
-        List<?> containers = (List<?>) at(set, "spec", "template", "spec", "containers");
-        Map<Object, Object> environment = new HashMap<>();
-        for (Object variable : (List<?>) at((Map<?, ?>) containers.getFirst(), "env")) {
-            Map<?, ?> each = (Map<?, ?>) variable;
-            environment.put(each.get("name"), String.valueOf(each.get("value")));
-        }
-        assertThat(environment)
-                .containsEntry(
-                        "MAINSTAY_CLUSTER_NODES", "try-0.try-nodes,try-1.try-nodes,try-2.try-nodes")
-                .containsEntry("MAINSTAY_CLUSTER_ADDRESS", "$(MAINSTAY_NODE_ID).try-nodes")
-                .containsKeys("MAINSTAY_NODE_ID", "MAINSTAY_CLUSTER_SECRET");
-    }
+                        "nodes=3,clusterSecret=0123456789abcdef0123,config=kafka.advertised-host: mine",
+                        "--set",
+                        "tls=null,externalKafka=null,serviceMonitor=null,readiness=null,antiAffinity=null,zoneSpread=null");
 
-    private static @Nullable Path helm() {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory, "helm"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static Object at(Map<?, ?> map, String... path) {
-        Object found = map;
-        for (String key : path) {
-            found = ((Map<?, ?>) found).get(key);
-        }
-        return found;
+        assertThat(chart.all(Secret.class).getFirst().getStringData())
+                .containsEntry("cluster", "0123456789abcdef0123");
+        assertThat(chart.all(ConfigMap.class).getFirst().getData())
+                .containsEntry("seeds", "try-0.try-nodes,try-1.try-nodes,try-2.try-nodes");
+        assertThat(chart.container().getEnv())
+                .extracting(EnvVar::getName)
+                .contains("MAINSTAY_CLUSTER_SECRET")
+                .doesNotContain("MAINSTAY_KAFKA_ADVERTISED_HOST");
     }
 
     @Test
-    void theChartHasTheVersionOfTheProject() throws IOException {
-        String version = yaml(CHART.resolve("Chart.yaml")).get("version").toString();
-        assertThat(Files.readString(Path.of("pom.xml"))).contains("<version>" + version + "<");
-        assertThat(Files.readString(CHART.resolve("values.yaml"))).contains("mainstay:" + version);
+    void valuesThatWouldBeIgnoredAreRejected() {
+        RequiredTools.require("helm");
+        Map.of(
+                        "replicaCount=3",
+                        "'replicaCount' not allowed|replicaCount is not allowed",
+                        "clusterSecret=x",
+                        "existingSecret cannot",
+                        "config=kafka.listeners: A://:1",
+                        "externalKafka.domain cannot",
+                        "tolerations[0].typo=x",
+                        "Unrecognized field")
+                .forEach(
+                        (set, error) ->
+                                assertThatThrownBy(() -> RenderedChart.production(directory, set))
+                                        .hasMessageFindingMatch(error));
+    }
+
+    @Test
+    void theChartAndTheComposeFileHaveTheVersionOfTheProject() throws IOException {
+        String version = BuiltPackages.version();
+        assertThat(RenderedChart.CHART.resolve("Chart.yaml"))
+                .content()
+                .contains("\nversion: " + version);
+        assertThat(RenderedChart.CHART.resolve("values.yaml"))
+                .content()
+                .contains("mainstay:" + version);
+        assertThat(Path.of("compose.yaml")).content().contains("mainstay:" + version);
     }
 }

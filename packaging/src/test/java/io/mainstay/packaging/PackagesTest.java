@@ -1,7 +1,6 @@
 package io.mainstay.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.packaging.InstalledDistribution.Node;
 
@@ -34,63 +33,19 @@ class PackagesTest {
             Path.of("src/test/resources/data-0.1.0.tar.gz").toAbsolutePath();
 
     private static Path workDirectory;
-    private static Path packages;
     private static String version;
 
     @BeforeAll
-    static void buildPackages() throws IOException {
-        version = projectVersion();
-        Path server = CHECKOUT.resolve("server/target/mainstay-server-" + version + ".jar");
-        requireTool(
-                Files.exists(server),
-                "a built server, which 'mvn verify' has and 'mvn test' has not");
-        Path jdk = Path.of(System.getProperty("java.home"));
-        requireTool(
-                Files.isDirectory(jdk.resolve("jmods"))
-                        || ExternalCommandRunner.run(jdk.resolve("bin/jlink").toString(), "--help")
-                                .contains("image enabled"),
-                "a JDK whose jlink can make a runtime");
+    static void createWorkDirectory() throws IOException {
+        version = BuiltPackages.version();
         workDirectory = Files.createTempDirectory("mainstay-packages");
         Files.setPosixFilePermissions(workDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        packages = workDirectory.resolve("dist");
-        System.setProperty("mainstay.package.compression", "1");
-        new Packager(CHECKOUT, packages, version, version + "~test", System.out).buildAll();
     }
 
     @AfterAll
-    static void deletePackages() throws IOException {
+    static void deleteWorkDirectory() throws IOException {
         if (workDirectory != null) {
             ExternalCommandRunner.run("rm", "-rf", workDirectory.toString());
-        }
-    }
-
-    private static String projectVersion() throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("pom.xml"))) {
-            return lines.filter(line -> line.contains("<version>"))
-                    .findFirst()
-                    .map(line -> line.replaceAll(".*<version>|</version>.*", ""))
-                    .orElseThrow();
-        }
-    }
-
-    /// A missing tool skips the test on a developer's machine, and fails it in a full check.
-    private static void requireTool(boolean available, String what) {
-        if (!available && "true".equals(System.getenv("MAINSTAY_CI"))) {
-            throw new IllegalStateException("needed: " + what);
-        }
-        assumeTrue(available, what);
-    }
-
-    private static boolean hasTool(String tool) {
-        return Stream.of("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory + tool)));
-    }
-
-    private static Path findPackage(String pattern) throws IOException {
-        try (Stream<Path> files = Files.list(packages)) {
-            return files.filter(file -> file.getFileName().toString().matches(pattern))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("no " + pattern));
         }
     }
 
@@ -119,7 +74,7 @@ class PackagesTest {
         ExternalCommandRunner.run(
                 "tar",
                 "-xzf",
-                findPackage("mainstay-.*\\.tar\\.gz").toString(),
+                BuiltPackages.find("mainstay-.*\\.tar\\.gz").toString(),
                 "-C",
                 available.toString());
         Path program = available.resolve("moved");
@@ -152,9 +107,7 @@ class PackagesTest {
 
     @Test
     void theDebianPackageUpgradesAndKeepsDataAndConfiguration() throws IOException {
-        requireTool(
-                InstalledDistribution.isRoot() && hasTool("dpkg") && hasTool("useradd"),
-                "root, dpkg and useradd");
+        RequiredTools.requireRootAnd("dpkg", "useradd");
         Path root = emptySystem();
         Path old = earlierPackage();
         dpkg(root, "--install", old.toString());
@@ -166,7 +119,7 @@ class PackagesTest {
         ExternalCommandRunner.run("tar", "-xzf", OLD_DATA.toString(), "-C", data.toString());
         chown(data, user);
 
-        dpkg(root, "--install", findPackage("mainstay_.*\\.deb").toString());
+        dpkg(root, "--install", BuiltPackages.find("mainstay_.*\\.deb").toString());
 
         assertThat(config).content().contains("node.id: kept");
         assertThat(root.resolve("usr/lib/mainstay/lib/only-in-0.1.0.jar")).doesNotExist();
@@ -245,16 +198,7 @@ class PackagesTest {
 
     @Test
     void imageRunsWithoutHostFiles() throws IOException {
-        requireTool(
-                InstalledDistribution.isRoot() && hasTool("umoci") && hasTool("chroot"),
-                "root, umoci and chroot");
-        Path layout = Files.createDirectories(workDirectory.resolve("layout"));
-        ExternalCommandRunner.run(
-                "tar", "-xf", findPackage(".*\\.oci\\.tar").toString(), "-C", layout.toString());
-        Path bundle = workDirectory.resolve("bundle");
-        ExternalCommandRunner.run(
-                "umoci", "unpack", "--image", layout + ":" + version, bundle.toString());
-        Path root = bundle.resolve("rootfs");
+        Path root = BuiltPackages.unpackImage(workDirectory).root();
         assertThat(root.resolve("opt/mainstay/THIRD-PARTY-NOTICES")).isNotEmptyFile();
         createDevices(root);
         String user = Packager.IMAGE_UID + ":" + Packager.IMAGE_UID;

@@ -43,6 +43,10 @@ public final class ConfigLoader {
                     "MAINSTAY_COLLECTOR",
                     "MAINSTAY_JAVA_OPTS");
 
+    private static final Pattern SERVICE_LINK =
+            Pattern.compile(
+                    "MAINSTAY_(SERVICE_.*|PORT(_.*)?|.*_(SERVICE_(HOST|PORT)|PORT_[0-9]+_(TCP|UDP|SCTP))(_.*)?)");
+
     private static final Pattern HOUR = Pattern.compile("[01]?[0-9]|2[0-3]");
 
     private final List<ConfigProblem> problems = new ArrayList<>();
@@ -111,6 +115,7 @@ public final class ConfigLoader {
         settings.all().forEach(setting -> keys.put(setting.environmentName(), setting.key()));
         variables.entrySet().stream()
                 .filter(variable -> isSettingVariable(variable.getKey()))
+                .filter(variable -> !isServiceLink(variable.getKey(), variable.getValue()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(
                         variable -> {
@@ -130,14 +135,15 @@ public final class ConfigLoader {
                         });
     }
 
-    /// Also ignores the variables that Kubernetes injects into every container for a service named
-    /// `mainstay`.
     private static boolean isSettingVariable(String name) {
-        return name.startsWith("MAINSTAY_")
-                && !NON_SETTING_VARIABLES.contains(name)
-                && !name.startsWith("MAINSTAY_SERVICE_")
-                && !name.equals("MAINSTAY_PORT")
-                && !name.startsWith("MAINSTAY_PORT_");
+        return name.startsWith("MAINSTAY_") && !NON_SETTING_VARIABLES.contains(name);
+    }
+
+    /// Whether Kubernetes injected the variable, for a Service whose name starts with `mainstay`.
+    /// The Service `mainstay-kafka` even yields the name of a setting, `MAINSTAY_KAFKA_PORT`.
+    private static boolean isServiceLink(String name, String value) {
+        return SERVICE_LINK.matcher(name).matches()
+                || (name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*:[0-9]+"));
     }
 
     private void set(String key, String text, ConfigOrigin origin) {

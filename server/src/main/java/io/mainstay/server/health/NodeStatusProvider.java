@@ -58,6 +58,11 @@ public record NodeStatusProvider(
     }
 
     @Override
+    public boolean isLocallyReady() {
+        return hasStarted.getAsBoolean() && !core.journal().hasFailed();
+    }
+
+    @Override
     public boolean isReady() {
         return hasStarted.getAsBoolean() && core.isReady();
     }

@@ -227,11 +227,26 @@ class ConfigLoaderTest {
     void unknownVariableIsRejectedAndForeignOnesAreIgnored() {
         Map<String, String> environment =
                 Map.of(
-                        "MAINSTAY_HTTP_PROT", "1",
-                        "MAINSTAY_SERVER", "http://x",
-                        "MAINSTAY_PORT", "tcp://10.0.0.1:8700",
-                        "MAINSTAY_SERVICE_HOST", "10.0.0.1",
-                        "PATH", "/bin");
+                        "MAINSTAY_HTTP_PROT",
+                        "1",
+                        "MAINSTAY_SERVER",
+                        "http://x",
+                        "MAINSTAY_PORT",
+                        "tcp://10.0.0.1:8700",
+                        "MAINSTAY_SERVICE_HOST",
+                        "10.0.0.1",
+                        "MAINSTAY_PROD_PORT",
+                        "tcp://10.0.0.2:8700",
+                        "MAINSTAY_PROD_PORT_8700_TCP_ADDR",
+                        "10.0.0.2",
+                        "MAINSTAY_PROD_SERVICE_HOST",
+                        "10.0.0.2",
+                        "MAINSTAY_PROD_SERVICE_PORT_DTM_GRPC",
+                        "36790",
+                        "MAINSTAY_KAFKA_PORT",
+                        "tcp://10.0.0.3:9092",
+                        "PATH",
+                        "/bin");
         ConfigException rejection =
                 catchThrowableOfType(
                         ConfigException.class,

@@ -33,6 +33,9 @@ public interface NodeStatus {
     /// accepts writes.
     boolean isReady();
 
+    /// Returns whether the node has started and its journal accepts writes, with or without a quorum.
+    boolean isLocallyReady();
+
     /// All metrics in Prometheus' text format.
     ///
     /// @param namespaces selects the series that belong to a namespace

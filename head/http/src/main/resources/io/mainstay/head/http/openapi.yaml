@@ -57,6 +57,11 @@ paths:
       operationId: ready
       summary: Readiness probe, which reports whether the node serves clients. Needs no credentials, and also accepts HEAD.
       security: []
+      parameters:
+        - name: local
+          in: query
+          description: Also succeeds without a quorum, when the node still serves the registry and the gateway.
+          schema: { type: boolean, default: false }
       responses:
         "200":
           description: Every raft group has a leader and the journal accepts writes.

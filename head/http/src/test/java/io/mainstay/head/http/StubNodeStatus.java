@@ -54,6 +54,11 @@ final class StubNodeStatus implements NodeStatus {
     }
 
     @Override
+    public boolean isLocallyReady() {
+        return true;
+    }
+
+    @Override
     public boolean isReady() {
         return true;
     }

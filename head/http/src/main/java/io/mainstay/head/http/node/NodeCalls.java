@@ -109,8 +109,8 @@ final class NodeCalls {
         HttpResponses.text(request.http(), 200, "alive\n");
     }
 
-    private void readiness(AdminRequest request) {
-        boolean ready = node.isReady();
+    private void readiness(AdminRequest request) throws BadRequestException {
+        boolean ready = request.queryFlag("local") ? node.isLocallyReady() : node.isReady();
         HttpResponses.text(request.http(), ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
     }
 

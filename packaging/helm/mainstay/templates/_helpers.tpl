@@ -1,0 +1,86 @@
+{{/* `helm upgrade --reuse-values` from 0.2.0 leaves newer values unset, so the templates accept their absence. */}}
+
+{{- define "mainstay.labels" -}}
+app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "mainstay.secret" -}}
+{{ .Values.existingSecret | default (print .Release.Name "-first-user") }}
+{{- end }}
+
+{{- define "mainstay.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain | default "cluster.local" }}
+{{- end }}
+
+{{- define "mainstay.tlsRequired" -}}
+{{ and (not (empty (.Values.tls).secret)) (ne (toString (.Values.tls).required) "false") }}
+{{- end }}
+
+{{/* The open client ports, by name. */}}
+{{- define "mainstay.ports" }}
+http: 8700
+eureka: 8761
+grpc: 8701
+dtm: 36789
+dtm-grpc: 36790
+seata: 8091
+management: 15672
+metrics: 15692
+{{- if eq (include "mainstay.tlsRequired" .) "false" }}
+amqp: 5672
+zookeeper: 2181
+gateway: 8000
+kafka: 9092
+{{- end }}
+{{- if (.Values.tls).secret }}
+amqps: 5671
+zookeeper-tls: 2281
+gateway-tls: 8443
+kafka-tls: 9093
+{{- end }}
+{{- end }}
+
+{{- define "mainstay.env" -}}
+{{- $isCluster := gt (int .Values.nodes) 1 -}}
+- name: MAINSTAY_NODE_ID
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: MAINSTAY_NEW_PASSWORD
+  valueFrom: {secretKeyRef: {name: {{ include "mainstay.secret" . | quote }}, key: password}}
+- {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
+# Direct buffers can use as much memory as the heap. A restarted pod has a new address, so DNS is cached briefly.
+- {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
+{{- if $isCluster }}
+- {name: MAINSTAY_CLUSTER_ADDRESS, value: "$(MAINSTAY_NODE_ID).{{ .Release.Name }}-nodes"}
+# Read from the ConfigMap, so that adding nodes restarts no pod.
+- name: SEED_NODES
+  valueFrom: {configMapKeyRef: {name: {{ .Release.Name | quote }}, key: seeds}}
+- {name: MAINSTAY_CLUSTER_NODES, value: "$(SEED_NODES),$(MAINSTAY_CLUSTER_ADDRESS)"}
+- name: MAINSTAY_CLUSTER_SECRET
+  valueFrom: {secretKeyRef: {name: {{ include "mainstay.secret" . | quote }}, key: cluster}}
+- name: MAINSTAY_CLUSTER_ZONE
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+{{- end }}
+{{- $config := fromYaml .Values.config }}
+{{- $kafka := $config.kafka | default dict }}
+{{- if and (or $isCluster (.Values.tls).secret) (not (hasKey $config "kafka.advertised-host")) (not (hasKey $kafka "advertised-host")) }}
+- {name: MAINSTAY_KAFKA_ADVERTISED_HOST, value: "$(MAINSTAY_NODE_ID).{{ .Release.Name }}-nodes.{{ include "mainstay.domain" . }}"}
+{{- end }}
+{{- with (.Values.externalKafka).domain }}
+{{- range list "listeners" "advertised-listeners" "listener-security" }}
+{{- if or (hasKey $config (print "kafka." .)) (hasKey $kafka .) }}
+{{- fail (print "externalKafka.domain cannot be combined with kafka." . " in config") }}
+{{- end }}
+{{- end }}
+- {name: MAINSTAY_KAFKA_LISTENERS, value: "EXTERNAL://:9094"}
+- {name: MAINSTAY_KAFKA_ADVERTISED_LISTENERS, value: "EXTERNAL://$(MAINSTAY_NODE_ID).{{ . }}:9094"}
+- {name: MAINSTAY_KAFKA_LISTENER_SECURITY, value: "EXTERNAL:{{ if ($.Values.tls).secret }}SASL_SSL{{ else }}SASL_PLAINTEXT{{ end }}"}
+{{- end }}
+{{- if (.Values.tls).secret }}
+- {name: MAINSTAY_TLS_CERTIFICATE, value: /etc/mainstay-tls/tls.crt}
+- {name: MAINSTAY_TLS_KEY, value: /etc/mainstay-tls/tls.key}
+- {name: MAINSTAY_TLS_REQUIRED, value: {{ include "mainstay.tlsRequired" . | quote }}}
+{{- end }}
+{{- with .Values.extraEnv }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,15 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name | quote }}
+  labels: { {{- include "mainstay.labels" . -}} }
+data:
+  mainstay.yaml: {{ .Values.config | quote }}
+{{- if gt (int .Values.nodes) 1 }}
+{{- $seeds := list }}
+{{- range until (int (min (int .Values.nodes) 9)) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s-nodes" $.Release.Name . $.Release.Name) }}
+{{- end }}
+  # These nodes bootstrap the cluster together. Any others join them.
+  seeds: {{ join "," $seeds }}
+{{- end }}

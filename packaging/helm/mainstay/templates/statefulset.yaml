@@ -1,0 +1,125 @@
+{{- $labels := print "{" (include "mainstay.labels" .) "}" -}}
+{{- $scheme := ternary "HTTP" "HTTPS" (empty (.Values.tls).secret) -}}
+{{- $antiAffinity := .Values.antiAffinity | default "preferred" -}}
+{{- $zoneSpread := .Values.zoneSpread | default "preferred" -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name | quote }}
+  labels: {{ $labels }}
+spec:
+  serviceName: {{ .Release.Name }}-nodes
+  replicas: {{ .Values.nodes }}
+  # Start the pods in parallel, because a cluster node is not ready until it has found the others.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ $labels }}
+  template:
+    metadata:
+      labels: {{ $labels }}
+      annotations:
+        checksum/config: {{ .Values.config | sha256sum | quote }}
+    spec:
+      terminationGracePeriodSeconds: 120
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+{{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- with index $.Values $key }}
+      {{ $key }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- if ne $antiAffinity "none" }}
+{{- $term := print "{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: " $labels "}}" }}
+      affinity:
+        podAntiAffinity:
+{{- if eq $antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {{ $term }}
+{{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {{ $term }}
+{{- end }}
+{{- end }}
+{{- if ne $zoneSpread "none" }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (eq $zoneSpread "required") }}
+          labelSelector:
+            matchLabels: {{ $labels }}
+{{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: mainstay
+          image: {{ .Values.image | quote }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          env:
+            {{- include "mainstay.env" . | nindent 12 }}
+          ports:
+{{- range $name, $port := include "mainstay.ports" . | fromYaml }}
+            - {name: {{ $name }}, containerPort: {{ $port }}}
+{{- end }}
+{{- if (.Values.externalKafka).domain }}
+            - {name: kafka-external, containerPort: 9094}
+{{- end }}
+            - {name: peer, containerPort: 7000}
+          # Allows 30 minutes for replaying the journal and waiting for the other nodes.
+          startupProbe:
+            httpGet: {path: "/readyz?local=true", port: http, scheme: {{ $scheme }}}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 900
+          readinessProbe:
+            httpGet: {path: "/readyz{{ if ne (toString .Values.readiness) "quorum" }}?local=true{{ end }}", port: http, scheme: {{ $scheme }}}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          livenessProbe:
+            httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          resources:
+            requests: {memory: {{ .Values.memory }}, cpu: {{ .Values.cpu }}}
+            limits: {memory: {{ .Values.memory }}}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: config, mountPath: /etc/mainstay}
+            - {name: tmp, mountPath: /tmp}
+{{- if (.Values.tls).secret }}
+            - {name: tls, mountPath: /etc/mainstay-tls, readOnly: true}
+{{- end }}
+{{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+{{- end }}
+      volumes:
+        - name: config
+          configMap: {name: {{ .Release.Name | quote }}}
+        - name: tmp
+          emptyDir: {}
+{{- with (.Values.tls).secret }}
+        - name: tls
+          secret: {secretName: {{ quote . }}}
+{{- end }}
+{{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+{{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+{{- with .Values.storageClass }}
+        storageClassName: {{ quote . }}
+{{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage }}}
