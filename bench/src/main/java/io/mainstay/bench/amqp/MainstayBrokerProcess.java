@@ -52,7 +52,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
                                 launchConfig.heap(),
                                 launchConfig.collector()));
         command.addAll(BenchJvmFlags.forAllServers());
-        command.addAll(BenchJvmFlags.forNode());
+        command.addAll(BenchJvmFlags.forNode(launchConfig.serverClasspath()));
         command.addAll(launchConfig.flags());
         command.addAll(
                 List.of("-cp", launchConfig.serverClasspath(), "io.mainstay.server.Main", "start"));

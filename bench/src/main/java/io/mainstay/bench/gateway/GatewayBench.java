@@ -163,7 +163,7 @@ public final class GatewayBench implements Callable<Integer> {
             throws IOException, InterruptedException {
         int port = BenchGatewayProcess.freePort();
         List<String> command = jvmCommand(serverClasspath, "io.mainstay.server.Main");
-        command.addAll(1, BenchJvmFlags.forNode());
+        command.addAll(1, BenchJvmFlags.forNode(serverClasspath));
         command.addAll(List.of("start", "--data", directory.resolve("data").toString()));
         for (String listener :
                 List.of(

@@ -14,18 +14,17 @@ public final class BenchJvmFlags {
     static final List<String> COMPILER =
             List.of("-XX:FreqInlineSize=120", "-XX:InlineSmallCode=800", "-XX:MaxInlineLevel=7");
 
-    /// The path of the AOT cache of classes and profiles that `./mainstay` builds.
-    private static final String AOT_CACHE = System.getProperty("mainstay.bench.start-cache", "");
-
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     private BenchJvmFlags() {}
 
     /// Returns the flags for a Mainstay node, in addition to [#forAllServers].
-    public static List<String> forNode() {
+    public static List<String> forNode(String serverJar) {
         List<String> flags = new ArrayList<>(COMPILER);
-        if (!AOT_CACHE.isEmpty()) {
-            flags.addAll(List.of("-XX:AOTCache=" + AOT_CACHE, "-Xlog:aot*=off", "-Xlog:cds*=off"));
+        // Each build needs its own cache: the JVM would run the classes of another build's.
+        Path cache = Path.of(serverJar).resolveSibling("server.aot");
+        if (Files.exists(cache)) {
+            flags.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds*=off"));
         }
         return flags;
     }

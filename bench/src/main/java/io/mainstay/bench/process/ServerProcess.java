@@ -43,7 +43,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
             throws IOException, InterruptedException {
         int port = freePort();
         List<String> command = jvmCommand(java, classpath);
-        command.addAll(1, BenchJvmFlags.forNode());
+        command.addAll(1, BenchJvmFlags.forNode(classpath));
         command.addAll(
                 List.of(
                         "io.mainstay.server.Main",

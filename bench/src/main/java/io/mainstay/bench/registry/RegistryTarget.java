@@ -57,7 +57,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
             throws IOException, InterruptedException {
         Path ready = data.resolve("ready.json");
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
-        command.addAll(1, BenchJvmFlags.forNode());
+        command.addAll(1, BenchJvmFlags.forNode(classpath));
         command.addAll(List.of("io.mainstay.server.Main", "start", "--data", data.toString()));
         for (String listener :
                 List.of(
