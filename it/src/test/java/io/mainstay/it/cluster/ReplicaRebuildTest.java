@@ -3,6 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /// The replicas of a node that stays down are rebuilt, and it returns with stale ones.
@@ -25,6 +27,10 @@ class ReplicaRebuildTest {
             cluster.stop(2);
             awaitReplicas(cluster, 2, 0);
             assertThat(cluster.voters("1")).containsExactly(1, 3, 4);
+            Conditions.await(
+                    "the vote in meta to move",
+                    Duration.ofMinutes(1),
+                    () -> cluster.voters("meta").equals(List.of(1, 3, 4)));
             cluster.node(2).restart();
             awaitReplicas(cluster, 2, 12);
             cluster.awaitBalanced();

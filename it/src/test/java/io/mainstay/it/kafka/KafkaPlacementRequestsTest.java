@@ -4,21 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,12 +35,117 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
-/// Node 3 has replicas but no Kafka listener, and node 4 has a listener but no replicas.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaPlacementRequestsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    @Test
+    void assignmentsElectionsAndReassignmentsAreHonoured(@TempDir Path directory) throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 4);
+                Admin admin = Admin.create(config(cluster.node(4)))) {
+            cluster.awaitBalanced();
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic(
+                                            "assigned",
+                                            Map.of(0, List.of(4, 2, 1), 1, List.of(2, 3, 4))),
+                                    new NewTopic("one", Map.of(0, List.of(3), 1, List.of(3))),
+                                    new NewTopic("two", Map.of(0, List.of(3, 1)))))
+                    .all()
+                    .get();
+            admin.createPartitions(
+                            Map.of(
+                                    "assigned",
+                                    NewPartitions.increaseTo(3, List.of(List.of(1, 4, 3)))))
+                    .all()
+                    .get();
+            assertThat(replicas(admin, "assigned"))
+                    .containsExactly(List.of(4, 2, 1), List.of(2, 3, 4), List.of(1, 4, 3));
+            assertThat(replicas(admin, "two").getFirst()).hasSize(3).startsWith(3, 1);
+            awaitLeaders(admin, "assigned", 4, 2, 1);
+            awaitLeaders(admin, "one", 3, 3);
+            assertThat(produce(cluster.node(1), "assigned", 0)).isZero();
+
+            for (List<Integer> nodes :
+                    List.of(List.of(1, 2, 4), List.of(2, 4, 1), List.of(3, 2, 1))) {
+                reassign(admin, nodes);
+                await().atMost(TIMEOUT)
+                        .until(
+                                () ->
+                                        admin.listPartitionReassignments()
+                                                .reassignments()
+                                                .get()
+                                                .isEmpty());
+                admin.electLeaders(ElectionType.PREFERRED, null).all().get();
+                awaitLeaders(admin, "assigned", nodes.getFirst(), 2, 1);
+                await().atMost(TIMEOUT)
+                        .until(() -> replicas(admin, "assigned").getFirst(), nodes::equals);
+            }
+            assertThat(produce(cluster.node(1), "assigned", 0)).isOne();
+            assertThatThrownBy(() -> reassign(admin, List.of(1)))
+                    .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
+            checkSharedGroup(admin);
+
+            int groups = CliJson.list(cluster.status(), "groups").size();
+            admin.deleteTopics(List.of("assigned")).all().get();
+            create(admin, new NewTopic("again", Map.of(0, List.of(4, 1, 2))));
+            awaitLeaders(admin, "again", 4);
+            assertThat(CliJson.list(cluster.status(), "groups")).hasSize(groups);
+        }
+    }
+
+    private static void checkSharedGroup(Admin admin) throws Exception {
+        var target = Optional.of(new NewPartitionReassignment(List.of(4)));
+        var first = new TopicPartition("one", 0);
+        assertThatThrownBy(
+                        () -> admin.alterPartitionReassignments(Map.of(first, target)).all().get())
+                .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
+        admin.alterPartitionReassignments(
+                        Map.of(first, target, new TopicPartition("one", 1), target))
+                .all()
+                .get();
+        awaitLeaders(admin, "one", 4, 4);
+    }
+
+    private static Map<String, Object> config(TestNode node) {
+        return Map.of("bootstrap.servers", "127.0.0.1:" + node.kafkaPort());
+    }
+
+    private static long produce(TestNode node, String topic, int partition) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(config(node), new StringSerializer(), new StringSerializer())) {
+            return producer.send(new ProducerRecord<>(topic, partition, null, "x"))
+                    .get(1, TimeUnit.MINUTES)
+                    .offset();
+        }
+    }
+
+    private static List<TopicPartitionInfo> partitions(Admin admin, String topic) throws Exception {
+        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions();
+    }
+
+    private static List<List<Integer>> replicas(Admin admin, String topic) throws Exception {
+        return partitions(admin, topic).stream()
+                .map(each -> each.replicas().stream().map(Node::id).toList())
+                .toList();
+    }
+
+    private static void awaitLeaders(Admin admin, String topic, Integer... leaders) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(partitions(admin, topic))
+                                        .map(
+                                                each ->
+                                                        each.leader() == null
+                                                                ? -1
+                                                                : each.leader().id())
+                                        .containsExactly(leaders));
+    }
+
+    /// Node 3 has replicas but no Kafka listener, and node 4 has a listener but no replicas.
     @Test
     void responsesMatchTheActualPlacement(@TempDir Path directory) throws Exception {
         try (var cluster = TestCluster.embedded(directory, 2)) {
@@ -44,7 +156,27 @@ class KafkaPlacementRequestsTest {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port))) {
                 checkAssignments(admin);
                 admin.deleteTopics(List.of("assigned")).all().get();
-                create(admin, new NewTopic("single", 3, (short) 1));
+                for (int factor : List.of(1, 3)) {
+                    create(admin, new NewTopic("any-" + factor, 3, (short) factor));
+                    for (int partition = 0; partition < 3; partition++) {
+                        assertThat(produce(cluster.node(1), "any-" + factor, partition)).isZero();
+                    }
+                    admin.deleteTopics(List.of("any-" + factor)).all().get();
+                }
+                create(
+                        admin,
+                        new NewTopic(
+                                "single", Map.of(0, List.of(1), 1, List.of(2), 2, List.of(3))));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(
+                                () ->
+                                        assertThat(
+                                                        TestHttp.get(
+                                                                        cluster.node(1).httpUrl()
+                                                                                + "/api/v1/overview")
+                                                                .body())
+                                                .contains(
+                                                        "partitions-unreachable", "topic single"));
                 await().atMost(TIMEOUT)
                         .untilAsserted(() -> checkLeaderWithoutListener(cluster.node(1)));
                 cluster.stop(3);
@@ -66,17 +198,13 @@ class KafkaPlacementRequestsTest {
 
     private static void checkAssignments(Admin admin) throws Exception {
         create(admin, new NewTopic("assigned", Map.of(0, List.of(1, 2, 3))));
-        for (List<Integer> nodes : List.of(List.of(1, 2, 4), List.of(1))) {
+        for (List<Integer> nodes : List.of(List.of(1, 2, 4), List.of(9))) {
             assertThatThrownBy(() -> create(admin, new NewTopic("other", Map.of(0, nodes))))
                     .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
         }
-        var topic = admin.describeTopics(List.of("assigned")).allTopicNames().get().get("assigned");
-        List<Integer> replicas =
-                topic.partitions().getFirst().replicas().stream().map(Node::id).toList();
-        assertThat(replicas).containsOnly(1, 2, 3);
-        reassign(admin, replicas);
-        assertThatThrownBy(() -> reassign(admin, replicas.reversed()))
-                .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
+        reassign(admin, List.of(3, 2, 1));
+        assertThat(replicas(admin, "assigned")).containsExactly(List.of(3, 2, 1));
+        awaitLeaders(admin, "assigned", 2);
     }
 
     private static void checkLeaderWithoutListener(TestNode node) throws Exception {

@@ -356,7 +356,7 @@ class KafkaScaleOutTest {
                         .doesNotHaveDuplicates();
             }
         }
-        NewTopic assigned = new NewTopic("assigned", Map.of(0, List.of(1, 2, 3)));
+        NewTopic assigned = new NewTopic("assigned", Map.of(0, List.of(1, 2, EMPTY_NODE)));
         assertThatThrownBy(() -> admin.createTopics(List.of(assigned)).all().get())
                 .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
         assertThatThrownBy(() -> create("six", 1, 6))

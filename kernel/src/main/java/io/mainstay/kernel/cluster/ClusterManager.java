@@ -18,7 +18,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,9 +27,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -51,7 +47,6 @@ public final class ClusterManager implements AutoCloseable {
     /// The lifetime of a join token.
     public static final Duration TOKEN_TTL = Duration.ofHours(1);
 
-    private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private final Platform platform;
@@ -66,6 +61,7 @@ public final class ClusterManager implements AutoCloseable {
     private volatile String zone = "";
     private LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
+    private Supplier<Set<Integer>> dead = Set::of;
     private PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
     private @Nullable InetSocketAddress listening;
@@ -101,7 +97,7 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Loads the cluster state that is stored in the data directory.
     ///
-    /// @param name the node name that the operator configured
+    /// @param name the node name that the operator configured; empty for none
     /// @param release the user-visible version of this program
     /// @param peersEnabled whether other nodes may be invited
     public static ClusterManager open(
@@ -271,6 +267,17 @@ public final class ClusterManager implements AutoCloseable {
         intent = source;
     }
 
+    /// Sets the source of the nodes whose votes should move to others. Call before [#onStarted].
+    public synchronized void setDeadNodes(Supplier<Set<Integer>> source) {
+        dead = source;
+    }
+
+    /// Returns this node's name. Call once `meta` is replayed.
+    public String name() {
+        int self = Check.present(groups, "raft groups are not open").nodeId();
+        return name.isEmpty() ? members().defaultNameOf(self) : name;
+    }
+
     /// Whether this node is among the first `max` of the [VoterPlan#dataNodeCandidates].
     public boolean isAmongFirstDataNodes(int max) {
         int self = Check.present(groups, "raft groups are not open").nodeId();
@@ -324,15 +331,9 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Binds to the address if it is loopback, otherwise to all interfaces. Peers must present a
-    /// certificate of the cluster.
+    /// Peers must present a certificate of the cluster.
     private synchronized void listen(String own) throws IOException {
-        InetSocketAddress wanted = PeerAddressBook.parseAddress(own);
-        InetAddress address = InetAddress.getByName(wanted.getHostString());
-        InetSocketAddress bind =
-                address.isLoopbackAddress()
-                        ? new InetSocketAddress(address, wanted.getPort())
-                        : new InetSocketAddress(wanted.getPort());
+        InetSocketAddress bind = PeerAddressBook.bindAddress(own);
         if (!bind.equals(listening)) {
             link.listen(bind);
             listening = bind;
@@ -361,7 +362,7 @@ public final class ClusterManager implements AutoCloseable {
                         this::runAsync,
                         seeds == null ? null : seeds.secret()));
         voterReconciler =
-                new VoterReconciler(opened, machine, link, fitness, intent, platform.clock());
+                new VoterReconciler(opened, machine, link, fitness, intent, dead, platform.clock());
         if (!addressBook.own().isEmpty()) {
             publishing = publishOwnMember(addressBook.own());
         }
@@ -417,7 +418,7 @@ public final class ClusterManager implements AutoCloseable {
                         new MemberCommand.Started(
                                 new ClusterMember(
                                         opened.nodeId(),
-                                        name,
+                                        name(),
                                         opened.directoryId(),
                                         own,
                                         known == null
@@ -571,17 +572,10 @@ public final class ClusterManager implements AutoCloseable {
     /// @throws IOException with a user-facing message
     public void removeAllOthers() throws IOException {
         int self = Check.present(groups, "raft groups are not open").nodeId();
-        try {
-            for (int node : members().byNode().keySet()) {
-                if (node != self) {
-                    remove(node, true).get(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                }
+        for (int node : members().byNode().keySet()) {
+            if (node != self) {
+                commands().removeAndWait(node);
             }
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("Cannot remove the other nodes from the cluster: " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
         }
     }
 

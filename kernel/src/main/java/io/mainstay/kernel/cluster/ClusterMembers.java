@@ -65,6 +65,12 @@ public record ClusterMembers(
         return member == null || member.name().isEmpty() ? "" + node : member.name();
     }
 
+    /// Returns the name of a node without `node.id`. Release 0.2.0 named them all `node-1`, and those
+    /// keep that name, which their monitoring and their backup files use.
+    String defaultNameOf(int node) {
+        return nameOf(node).equals("node-1") ? "node-1" : "node-" + node;
+    }
+
     /// The `node.id` of each member, by raft id.
     public Map<Integer, String> names() {
         Map<Integer, String> names = new TreeMap<>();

@@ -114,7 +114,7 @@ final class JoinHandler {
             if (member.node() != newMember.node() && member.address().equals(newMember.address())) {
                 LOG.info(
                         "Node {} replaces node {}, which was at {} with a different data directory",
-                        newMember.name(),
+                        machine.members().nameOf(newMember.node()),
                         member.name(),
                         member.address());
                 removals.add(retire(member));

@@ -6,10 +6,15 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// Proposes [MemberCommand]s to the `meta` raft group.
 final class MemberCommandSubmitter {
+    private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final long MAX_PENDING_BYTES = 1 << 20;
 
@@ -56,5 +61,18 @@ final class MemberCommandSubmitter {
                             case MemberOutcome.Rejected(String reason) ->
                                     CompletableFuture.failedFuture(new IOException(reason));
                         });
+    }
+
+    /// Removes a member even if data is lost with it, and blocks until that is done.
+    void removeAndWait(int node) throws IOException {
+        try {
+            requireSuccess(submit(MemberCommand.leave(node, false)))
+                    .get(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("Cannot remove the other nodes from the cluster: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.platform.Disk;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -120,5 +121,14 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
         return InetSocketAddress.createUnresolved(
                 host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
                 Integer.parseInt(address.substring(colon + 1)));
+    }
+
+    /// Returns the address itself if it is loopback, otherwise its port on all interfaces.
+    static InetSocketAddress bindAddress(String own) throws IOException {
+        InetSocketAddress wanted = parseAddress(own);
+        InetAddress address = InetAddress.getByName(wanted.getHostString());
+        return address.isLoopbackAddress()
+                ? new InetSocketAddress(address, wanted.getPort())
+                : new InetSocketAddress(wanted.getPort());
     }
 }

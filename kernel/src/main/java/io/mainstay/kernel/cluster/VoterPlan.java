@@ -118,6 +118,33 @@ public final class VoterPlan {
                 : null;
     }
 
+    /// Like [#nextChange(Collection, Set, List)], and also moves the vote of a `dead` node to a
+    /// reachable observer. The observer is promoted first.
+    public static @Nullable Change nextChange(
+            Collection<ClusterMember> members,
+            Set<Integer> reachable,
+            List<Integer> voters,
+            Set<Integer> dead) {
+        Change change = nextChange(members, reachable, voters);
+        List<Integer> remaining = remainingNodes(members);
+        List<Integer> deadVoters =
+                voters.stream().filter(id -> dead.contains(id) && !reachable.contains(id)).toList();
+        if (deadVoters.isEmpty() || !remaining.containsAll(voters)) {
+            return change;
+        }
+        if (voters.size() > voterCount(members) || voters.size() % 2 == 0) {
+            return change != null && change.add()
+                    ? change
+                    : new Change(deadVoters.getFirst(), false);
+        }
+        Zones zones = new Zones(members, voters.stream().filter(reachable::contains).toList());
+        return remaining.stream()
+                .filter(id -> !voters.contains(id) && reachable.contains(id))
+                .min(Comparator.comparingLong(zones::voterCount))
+                .map(id -> new Change(id, true))
+                .orElse(null);
+    }
+
     /// Counts the voters per failure zone, in order to spread them.
     private record Zones(Map<Integer, String> names, Map<String, Long> counts) {
 

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class VoterReconciler {
     private final TcpPeerLink link;
     private final LeaderFitness fitness;
     private final Supplier<Optional<DataGroups>> intent;
+    private final Supplier<Set<Integer>> dead;
     private final Clock clock;
 
     /// The groups with a pending voter change.
@@ -70,7 +72,9 @@ final class VoterReconciler {
             TcpPeerLink link,
             LeaderFitness fitness,
             Supplier<Optional<DataGroups>> intent,
+            Supplier<Set<Integer>> dead,
             Clock clock) {
+        this.dead = dead;
         this.groups = groups;
         this.members = members;
         this.link = link;
@@ -105,6 +109,11 @@ final class VoterReconciler {
         for (RaftGroup group : groups.hosted()) {
             GroupKind kind = group.info().kind();
             GroupStatus status = group.status();
+            if (status.role() == RaftGroup.Role.FOLLOWER) {
+                // The last transfer has lasted, so the next one starts with the shortest backoff.
+                this.transferred.computeIfPresent(
+                        status.id(), (_, last) -> at - last.nextAt >= 0 ? null : last);
+            }
             if (kind.isNodeLocal()
                     || status.role() != RaftGroup.Role.LEADER
                     || changing.contains(status.id())) {
@@ -126,7 +135,8 @@ final class VoterReconciler {
                                     caughtUpNodes(status.id(), reachable),
                                     status.voters(),
                                     VoterPlan.REPLICAS)
-                            : VoterPlan.nextChange(groupMembers, reachable, status.voters());
+                            : VoterPlan.nextChange(
+                                    groupMembers, reachable, status.voters(), dead.get());
             boolean removesSelf =
                     change != null && !change.add() && change.node() == groups.nodeId();
             if (removesSelf
@@ -213,16 +223,40 @@ final class VoterReconciler {
             GroupStatus group,
             Set<Integer> stable,
             Collection<ClusterMember> members) {
-        List<Integer> mayLead = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
+        List<Integer> fit = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
         Set<Integer> ready = kind == GroupKind.DATA ? caughtUpNodes(group.id(), stable) : stable;
+        GroupConstraints constraints =
+                intent.get().map(DataGroups::constraints).orElse(GroupConstraints.NONE);
+        List<Integer> serving =
+                members.stream()
+                        .filter(each -> fit.contains(each.node()) && ready.contains(each.node()))
+                        .filter(
+                                each ->
+                                        constraints.isServedBy(
+                                                group.id(), each.listeners().keySet()))
+                        .map(ClusterMember::node)
+                        .toList();
+        boolean lacksListener =
+                members.stream()
+                        .anyMatch(
+                                each ->
+                                        each.node() == groups.nodeId()
+                                                && !constraints.isServedBy(
+                                                        group.id(), each.listeners().keySet()));
+        // A leader that its clients cannot reach does not wait for the voters that are down.
+        List<Integer> mayLead =
+                !serving.isEmpty() && (lacksListener || ready.containsAll(fit)) ? serving : fit;
         if (!ready.containsAll(mayLead)) {
             // Wait while a node is down or has only just returned.
             return false;
         }
+        boolean isPinned = !constraints.pinOf(group.id()).isEmpty();
         boolean assigned =
-                members.stream()
-                        .filter(each -> mayLead.contains(each.node()))
-                        .anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));
+                !isPinned
+                        && members.stream()
+                                .filter(each -> mayLead.contains(each.node()))
+                                .anyMatch(
+                                        each -> each.preferredLeaderGroups().contains(group.id()));
         if (groups.timeoutFactor() > 1 && mayLead.contains(groups.nodeId()) && !assigned) {
             // An overloaded node's elections take seconds: an even spread is not worth that.
             return false;
@@ -242,6 +276,10 @@ final class VoterReconciler {
                                 members,
                                 group.voters(),
                                 mayLead);
+        return transferLeadership(group, preferred);
+    }
+
+    private boolean transferLeadership(GroupStatus group, int preferred) {
         if (preferred == groups.nodeId()) {
             transferred.remove(group.id());
             return false;

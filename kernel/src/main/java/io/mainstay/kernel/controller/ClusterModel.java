@@ -4,6 +4,7 @@ import io.mainstay.kernel.controller.PlanInput.Hosting;
 import io.mainstay.kernel.controller.PlanInput.Liveness;
 import io.mainstay.kernel.controller.PlanInput.Load;
 import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,11 @@ import java.util.Map;
 /// each node.
 ///
 /// Counts are kept per *pool*: the initial groups, which alone hold transactions and consumer
-/// groups, and the added groups of each replication factor. Every pool is spread by itself, so that
-/// new, empty groups cannot stand in for those that hold the data.
+/// groups, the added groups of each replication factor, and the reserved groups. Every pool is
+/// spread by itself, so that new, empty groups cannot stand in for those that hold the data.
 final class ClusterModel {
-    static final int POOLS = 4;
+    static final int POOLS = 5;
+    private static final int RESERVED_POOL = 4;
 
     final List<Host> hosts = new ArrayList<>();
 
@@ -28,10 +30,10 @@ final class ClusterModel {
     final List<Group> groups = new ArrayList<>();
 
     private final Map<Integer, Host> hostsById = new HashMap<>();
-    private final int initialCount;
+    private final DataGroups stored;
 
     ClusterModel(PlanInput input) {
-        initialCount = input.intent().initialCount();
+        stored = input.intent();
         Map<String, Integer> zones = new HashMap<>();
         for (PlanInput.Node node : input.nodes()) {
             zones.putIfAbsent(node.zone(), zones.size());
@@ -44,11 +46,19 @@ final class ClusterModel {
                 add(intent, input.loads().getOrDefault(intent.id(), Load.NONE));
             }
         }
+        for (Host host : hosts) {
+            host.capacityBytes =
+                    Math.max(1, (double) host.node.freeBytes() + host.bytes - host.incomingBytes);
+        }
     }
 
     Group add(DataGroup intent, Load load) {
+        int pool = intent.id() <= stored.initialCount() ? 0 : 1 + intent.factor() / 2;
         Group group =
-                new Group(intent, load, intent.id() <= initialCount ? 0 : 1 + intent.factor() / 2);
+                new Group(
+                        intent,
+                        load,
+                        stored.reserved().contains(intent.id()) ? RESERVED_POOL : pool);
         group.reset();
         groups.add(group);
         return group;
@@ -103,6 +113,9 @@ final class ClusterModel {
         /// The part of `bytes` that is still to be copied.
         private long incomingBytes;
 
+        /// The present size of the replicas plus the free space.
+        private double capacityBytes;
+
         private Host(PlanInput.Node node, int zone) {
             this.node = node;
             this.zone = zone;
@@ -133,10 +146,21 @@ final class ClusterModel {
             return node.hosting() == Hosting.PREFERRED || node.hosting() == Hosting.ALLOWED;
         }
 
+        /// Returns the share of its capacity that the node would use with this many more bytes.
+        double fillWith(long moreBytes) {
+            return (bytes + moreBytes) / capacityBytes;
+        }
+
+        boolean hasFailed(Group group) {
+            return node.failedGroups().contains(group.intent.id());
+        }
+
+        /// A node offers half of its free space, which leaves room for the replicas to grow.
         boolean canTake(Group group) {
             return isUp()
                     && node.hosting() != Hosting.FORBIDDEN
-                    && node.freeBytes() - incomingBytes >= group.load.bytes()
+                    && Math.floorDiv(node.freeBytes(), 2) - incomingBytes >= group.load.bytes()
+                    && !hasFailed(group)
                     && !group.replicas.contains(this);
         }
     }
@@ -147,12 +171,17 @@ final class ClusterModel {
         final Load load;
         final int pool;
         final List<Host> replicas = new ArrayList<>();
+
+        /// The members that a client has assigned, with the preferred leader first.
+        final List<Host> pin;
+
         int leader;
 
         private Group(DataGroup intent, Load load, int pool) {
             this.intent = intent;
             this.load = load;
             this.pool = pool;
+            this.pin = members(stored.constraints().pinOf(intent.id()));
             this.leader = intent.leader();
         }
 
@@ -199,6 +228,20 @@ final class ClusterModel {
                 }
             }
             return replicas.size() != intent.replicas().size();
+        }
+
+        boolean isReserved() {
+            return pool == RESERVED_POOL;
+        }
+
+        /// Whether the group's clients could reach a leader on this node.
+        boolean isServedBy(Host host) {
+            return stored.constraints().isServedBy(intent.id(), host.node.listeners());
+        }
+
+        /// Whether the constraints allow moving a replica only for balance.
+        boolean mayMove(Host from, Host to) {
+            return !isReserved() && !pin.contains(from) && (isServedBy(to) || !isServedBy(from));
         }
 
         /// Whether a move that is not a repair may be planned.

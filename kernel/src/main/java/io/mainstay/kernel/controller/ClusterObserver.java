@@ -31,6 +31,7 @@ final class ClusterObserver {
 
     private final PlacementContext context;
     private final PlacementConfig config;
+    private final FailedReplicaTracker failures;
     private final Map<Integer, Long> downNanos = new HashMap<>();
     private final Set<Integer> seenUp = new HashSet<>();
     private Map<Integer, Load> loads = Map.of();
@@ -42,6 +43,7 @@ final class ClusterObserver {
     ClusterObserver(PlacementContext context, PlacementConfig config) {
         this.context = context;
         this.config = config;
+        this.failures = new FailedReplicaTracker(config.cancelAfter());
         this.observedAt = context.clock.nanoTime();
         this.usableSince = observedAt;
         this.sampledAt = observedAt - SAMPLE_NANOS;
@@ -55,6 +57,7 @@ final class ClusterObserver {
                         ? Math.min(now - observedAt, MAX_TICK_NANOS)
                         : 0;
         observedAt = now;
+        failures.observe(context.intent(), context.probe::isFenced, now);
         Set<Integer> members = context.probe.members().byNode().keySet();
         downNanos.keySet().retainAll(members);
         seenUp.retainAll(members);
@@ -153,7 +156,15 @@ final class ClusterObserver {
                 hosting(member),
                 isRegistered(node) ? context.probe.freeBytes(node) : -1,
                 member.isDrained(),
-                member.preferredLeaderGroups());
+                member.preferredLeaderGroups(),
+                failures.failedGroups(node),
+                member.listeners().keySet());
+    }
+
+    Set<Integer> deadNodes() {
+        return downNanos.keySet().stream()
+                .filter(node -> liveness(node) == Liveness.DEAD)
+                .collect(Collectors.toSet());
     }
 
     private Liveness liveness(int node) {

@@ -15,9 +15,12 @@ public interface ClusterProbe {
     /// Whether another node is reachable and runs.
     boolean isUp(int node);
 
-    /// Returns the space that a node has for new replicas; negative if its disk is low.
+    /// Returns the free space of a node above its watermark; negative if its disk is low.
     long freeBytes(int node);
 
     /// Returns null if nothing is known of the group.
     @Nullable GroupState group(int id);
+
+    /// Whether a node reports that its replica of the group is fenced.
+    boolean isFenced(int node, int group);
 }

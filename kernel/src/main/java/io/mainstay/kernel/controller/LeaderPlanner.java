@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Chooses the preferred leaders in a [ClusterModel]. A leader stays unless its node may not lead
 /// the group, or leads too many.
@@ -59,16 +60,31 @@ final class LeaderPlanner {
             // That node bootstraps the group, so it never changes.
             return group.replicas.stream().filter(host -> host.id() == group.leader).toList();
         }
-        List<Host> eligible = new ArrayList<>();
-        for (Host host : group.replicas) {
-            if (mayLead(host)) {
-                if (host.node.pinnedGroups().contains(group.intent.id())) {
-                    return List.of(host);
-                }
-                eligible.add(host);
+        List<Host> eligible = prefer(group.replicas, LeaderPlanner::mayLead);
+        eligible = prefer(eligible, group::isServedBy);
+        for (Host host : group.pin) {
+            if (eligible.contains(host)) {
+                return List.of(host);
             }
         }
-        return eligible.isEmpty() ? group.replicas : eligible;
+        for (Host host : eligible) {
+            if (mayLead(host) && host.node.pinnedGroups().contains(group.intent.id())) {
+                return List.of(host);
+            }
+        }
+        // A new reserved group is about to be pinned to its leader.
+        return group.isReserved() ? prefer(eligible, host -> host.id() == group.leader) : eligible;
+    }
+
+    /// Returns the nodes that meet the condition, or all if none does.
+    private static List<Host> prefer(List<Host> hosts, Predicate<Host> condition) {
+        List<Host> preferred = new ArrayList<>(hosts.size());
+        for (Host host : hosts) {
+            if (condition.test(host)) {
+                preferred.add(host);
+            }
+        }
+        return preferred.isEmpty() ? hosts : preferred;
     }
 
     private static boolean mayLead(Host host) {

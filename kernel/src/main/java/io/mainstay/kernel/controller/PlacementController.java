@@ -51,7 +51,8 @@ final class PlacementController {
     boolean isIdle(boolean balance) {
         return context.intent().isSettled()
                 && observer.areAllRegistered()
-                && PlacementPlanner.plan(observer.input(balance, true)).isEmpty();
+                && PlacementPlanner.plan(observer.input(balance, true)).stream()
+                        .allMatch(DataGroupCommand.SetLarge.class::isInstance);
     }
 
     private CompletableFuture<Boolean> plan() {
@@ -115,7 +116,7 @@ final class PlacementController {
                             names(create.replicas()));
             case DataGroupCommand.CancelCreate cancel ->
                     LOG.info(
-                            "Cancelled the creation of raft group {}: one of its nodes is down",
+                            "Cancelled the creation of raft group {}: one of its replicas is down",
                             cancel.group());
             case DataGroupCommand.MarkLost lost ->
                     LOG.warn(

@@ -24,11 +24,12 @@ import java.util.Set;
 ///
 /// It plans the whole way to the final placement, so that no replica moves twice, and returns as
 /// much of that plan as the limit on concurrent moves allows. In order of priority:
-/// 1. Redirect moves whose target is down or low on disk.
+/// 1. Redirect moves whose target is down, low on disk or fenced.
 /// 2. Repair: give each group its number of replicas, on nodes that are alive and should host them.
+///    Then meet the constraints of its data.
 /// 3. Spread over zones, then by count, see [ReplicaBalancer].
-/// 4. Add groups.
-/// 5. When nothing else moves, even out disk use and then load.
+/// 4. Add groups, and mark the large ones.
+/// 5. Even out disk use and then load, among the nodes without a move.
 /// 6. Spread the leaders, see [LeaderPlanner].
 final class PlacementPlanner {
     /// For the default factor, once the cluster has more nodes than replicas.
@@ -37,6 +38,11 @@ final class PlacementPlanner {
     private static final int ON_DEMAND_GROUPS_PER_NODE = 2;
     static final int MIN_ON_DEMAND_GROUPS = 4;
     private static final int MAX_NEW_GROUPS = 64;
+
+    /// Another group is added for each one of this size.
+    private static final long FULL_GROUP_BYTES = 32L << 30;
+
+    private static final long MIN_LARGE_GROUP_BYTES = 1L << 30;
 
     private final PlanInput input;
     private final ClusterModel model;
@@ -61,6 +67,25 @@ final class PlacementPlanner {
         return new PlacementPlanner(input).plan();
     }
 
+    /// Returns the replicas for a new group: the assigned nodes that can take one now, in order, then
+    /// others up to the group's size. Empty if too few nodes can.
+    static List<Integer> planReplicas(PlanInput input, int factor, List<Integer> assigned) {
+        PlacementPlanner planner = new PlacementPlanner(input);
+        int size = planner.newGroupSize(factor);
+        Group group = planner.newGroup(factor);
+        planner.model.members(assigned).stream()
+                .filter(host -> host.canTake(group))
+                .limit(size)
+                .forEach(group::add);
+        if (group.replicas.isEmpty()) {
+            return List.of();
+        }
+        planner.grow(group, size);
+        return group.replicas.size() < size
+                ? List.of()
+                : group.replicas.stream().map(Host::id).toList();
+    }
+
     private List<DataGroupCommand> plan() {
         List<Group> repaired = new ArrayList<>();
         for (Group group : model.groups) {
@@ -75,7 +100,8 @@ final class PlacementPlanner {
         }
         boolean isComplete = admitMoves(repaired);
         addGroups(isComplete && input.isStable());
-        if (input.balance() && admitted.isEmpty() && input.intent().isSettled()) {
+        markLargeGroups();
+        if (input.balance() && admitted.isEmpty() && isComplete) {
             admitted.addAll(balancer.evenOutUsage());
         }
         LeaderPlanner leaders = new LeaderPlanner(model);
@@ -90,7 +116,8 @@ final class PlacementPlanner {
     private boolean repair(Group group) {
         DataGroup intent = group.intent;
         if (!intent.isActive()) {
-            if (group.isChanged() || group.replicas.stream().anyMatch(Host::isDownOrDead)) {
+            if (group.isChanged()
+                    || group.replicas.stream().anyMatch(host -> isBlocking(host, group))) {
                 commands.add(new DataGroupCommand.CancelCreate(intent.id()));
             }
         } else if ((intent.moving() || group.replicas.isEmpty())
@@ -104,20 +131,28 @@ final class PlacementPlanner {
         } else if (group.hasQuorum()) {
             resize(group);
             evacuate(group);
+            followPin(group);
+            moveToListener(group);
             return group.isChanged();
         }
         return false;
+    }
+
+    private static boolean isBlocking(Host host, Group group) {
+        return host.isDownOrDead() || host.hasFailed(group);
     }
 
     /// Replaces the wanted replicas that block a move, if possible with those that it would delete.
     private void redirect(Group group) {
         List<Host> sources = model.members(group.intent.outgoing());
         sources.sort(Comparator.comparing(host -> !host.isUp()));
+        boolean isPinnedBack = !sources.isEmpty() && pinnedHosts(group).containsAll(sources);
         group.replicas.stream()
                 .filter(host -> group.intent.catchingUp().contains(host.id()))
                 .filter(
                         host ->
-                                host.isDownOrDead()
+                                isBlocking(host, group)
+                                        || (isPinnedBack && !group.pin.contains(host))
                                         || host.isFull()
                                         || host.node.hosting() == Hosting.FORBIDDEN)
                 .toList()
@@ -126,7 +161,10 @@ final class PlacementPlanner {
             group.add(sources.removeFirst());
         }
         for (Host host : List.copyOf(group.replicas)) {
-            if (host.isDownOrDead() && !sources.isEmpty() && sources.getFirst().isUp()) {
+            if (isBlocking(host, group)
+                    && !sources.isEmpty()
+                    && sources.getFirst().isUp()
+                    && !sources.getFirst().hasFailed(group)) {
                 group.move(host, sources.removeFirst());
             } else if (host.isAbandoned()
                     && !group.isNewOn(host)
@@ -196,6 +234,68 @@ final class PlacementPlanner {
         }
     }
 
+    /// Returns the assigned nodes that should have a replica now. A pin yields to a repair.
+    private static List<Host> pinnedHosts(Group group) {
+        return group.pin.stream()
+                .filter(
+                        host ->
+                                host.wantsReplicas()
+                                        && !host.isAbandoned()
+                                        && !host.hasFailed(group))
+                .limit(group.replicas.size())
+                .toList();
+    }
+
+    private static void followPin(Group group) {
+        List<Host> pinned = pinnedHosts(group);
+        for (Host target : pinned) {
+            if (target.canTake(group)) {
+                group.replicas.stream()
+                        .filter(host -> !pinned.contains(host))
+                        .min(Comparator.comparing(Host::isUp))
+                        .ifPresent(source -> group.move(source, target));
+            }
+        }
+    }
+
+    /// Moves one replica if the group's clients can reach none of its nodes.
+    private void moveToListener(Group group) {
+        if (!group.pin.isEmpty()
+                || group.replicas.stream().anyMatch(group::isServedBy)
+                || !group.isHealthy()) {
+            return;
+        }
+        Host source = Collections.max(group.replicas, ClusterModel.byCount(group.pool));
+        model.hosts.stream()
+                .filter(
+                        host ->
+                                host.wantsReplicas()
+                                        && host.canTake(group)
+                                        && group.isServedBy(host))
+                .min(
+                        Comparator.<Host>comparingInt(host -> group.othersInZone(host.zone, source))
+                                .thenComparing(ClusterModel.byCount(group.pool)))
+                .ifPresent(target -> group.move(source, target));
+    }
+
+    /// A group is large if it is full, or well above the mean size. It stays so down to 3/4 of that.
+    private void markLargeGroups() {
+        double mean =
+                model.groups.stream()
+                        .filter(group -> !group.isReserved())
+                        .mapToLong(group -> group.load.bytes())
+                        .average()
+                        .orElse(0);
+        double limit = Math.min(FULL_GROUP_BYTES, 2 * mean + MIN_LARGE_GROUP_BYTES);
+        for (Group group : model.groups) {
+            boolean wasLarge = input.intent().large().contains(group.intent.id());
+            boolean isLarge = group.load.bytes() >= (wasLarge ? 0.75 * limit : limit);
+            if (isLarge != wasLarge) {
+                commands.add(new DataGroupCommand.SetLarge(group.intent.id(), isLarge));
+            }
+        }
+    }
+
     /// Admits the planned moves up to the limit, and discards the others.
     ///
     /// @return whether all were admitted
@@ -241,7 +341,7 @@ final class PlacementPlanner {
 
     /// @param forGrowth whether to add groups of a factor that has some already
     private void addGroups(boolean forGrowth) {
-        int hosting = (int) model.hosts.stream().filter(Host::wantsReplicas).count();
+
         int available =
                 (int)
                         model.hosts.stream()
@@ -258,8 +358,9 @@ final class PlacementPlanner {
                                     group ->
                                             group.factor() == factor
                                                     && group.state() != DataGroup.State.LOST)
+                            .filter(group -> !input.intent().reserved().contains(group.id()))
                             .count();
-            int size = Math.min(factor, Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
+            int size = newGroupSize(factor);
             if (existing == 0 || forGrowth) {
                 long missing = Math.min(MAX_NEW_GROUPS, wantedGroups(factor, available) - existing);
                 while (missing > 0 && addGroup(factor, size)) {
@@ -269,17 +370,37 @@ final class PlacementPlanner {
         }
     }
 
-    private int wantedGroups(int factor, int nodes) {
+    private int newGroupSize(int factor) {
+        int hosting = (int) model.hosts.stream().filter(Host::wantsReplicas).count();
+        return Math.min(factor, Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
+    }
+
+    private long wantedGroups(int factor, int nodes) {
+        long full =
+                model.groups.stream()
+                        .filter(group -> group.intent.factor() == factor && !group.isReserved())
+                        .filter(group -> group.load.bytes() >= FULL_GROUP_BYTES)
+                        .count();
+        return groupsForNodes(factor, nodes)
+                + Math.min(full, (long) DataGroups.MAX_GROUPS_PER_NODE * nodes);
+    }
+
+    private int groupsForNodes(int factor, int nodes) {
         if (factor == DataGroups.DEFAULT_FACTOR) {
-            return nodes > factor ? GROUPS_PER_NODE * nodes : 0;
+            return Math.max(
+                    input.intent().initialCount(), nodes > factor ? GROUPS_PER_NODE * nodes : 0);
         }
         return input.intent().requestedFactors().contains(factor)
                 ? Math.max(MIN_ON_DEMAND_GROUPS, ON_DEMAND_GROUPS_PER_NODE * nodes)
                 : 0;
     }
 
+    private Group newGroup(int factor) {
+        return model.add(DataGroup.settled(lastId + 1, factor, List.of(), -1), Load.NONE);
+    }
+
     private boolean addGroup(int factor, int size) {
-        Group group = model.add(DataGroup.settled(lastId + 1, factor, List.of(), -1), Load.NONE);
+        Group group = newGroup(factor);
         grow(group, size);
         if (group.replicas.size() < size || !GroupKind.DATA.has(lastId + 1)) {
             group.reset();

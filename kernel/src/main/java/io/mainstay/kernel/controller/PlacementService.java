@@ -4,9 +4,11 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
@@ -24,7 +26,8 @@ import java.util.function.Supplier;
 /// [ReplicaReconciler] and the [MoveExecutor]. It does nothing below format level 5.
 ///
 /// Thread-safe. The parts are guarded by this object, and no step blocks.
-public final class PlacementService implements GroupProvisioner, AutoCloseable {
+public final class PlacementService
+        implements GroupProvisioner, AssignedGroupProvisioner, AutoCloseable {
     /// The max delay between an event and the next step.
     private static final Duration TICK = Duration.ofMillis(10);
 
@@ -37,6 +40,8 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
     private final ReplicaReconciler replicas;
     private final MoveExecutor moves;
     private final GroupRequests requests;
+    private final AssignedGroupRequests assignments;
+    private volatile Set<Integer> deadNodes = Set.of();
     private volatile Threads.@Nullable Ticker ticker;
     private volatile boolean isMinFactorStored;
 
@@ -54,6 +59,7 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
         this.replicas = new ReplicaReconciler(context);
         this.moves = new MoveExecutor(context);
         this.requests = new GroupRequests(context);
+        this.assignments = new AssignedGroupRequests(context, observer);
     }
 
     /// Starts the thread that calls [#tick]. Call it once the domains have started.
@@ -87,7 +93,9 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
         }
         storeSettings();
         observer.observe();
+        deadNodes = observer.deadNodes();
         requests.tick();
+        assignments.tick();
         replicas.reconcile();
         moves.reconcile();
         controller.tick();
@@ -131,6 +139,20 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
             wakeUp();
         }
         return factor;
+    }
+
+    @Override
+    public CompletableFuture<Integer> ensureGroupOn(int factor, List<Integer> nodes) {
+        return assignments.ensureGroupOn(factor, nodes);
+    }
+
+    /// Returns the nodes that have been down for [PlacementConfig#rebuildAfter].
+    public Set<Integer> deadNodes() {
+        return deadNodes;
+    }
+
+    public GroupConstraints constraints() {
+        return context.intent().constraints();
     }
 
     /// Whether no group is moving and the planner has nothing to do, as far as this node knows.

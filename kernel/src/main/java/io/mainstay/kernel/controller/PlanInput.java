@@ -24,8 +24,10 @@ record PlanInput(
         boolean balance,
         boolean isStable) {
 
-    /// @param freeBytes the space for new replicas; negative if the node can take none now
+    /// @param freeBytes the space above the watermark; negative if the node can take no replica now
     /// @param pinnedGroups the groups that the operator wants this node to lead
+    /// @param failedGroups the groups of which this node has recently failed to build a replica
+    /// @param listeners the names of its client listeners
     record Node(
             int id,
             String zone,
@@ -33,7 +35,20 @@ record PlanInput(
             Hosting hosting,
             long freeBytes,
             boolean drained,
-            Set<Integer> pinnedGroups) {}
+            Set<Integer> pinnedGroups,
+            Set<Integer> failedGroups,
+            Set<String> listeners) {
+        Node(
+                int id,
+                String zone,
+                Liveness liveness,
+                Hosting hosting,
+                long freeBytes,
+                boolean drained,
+                Set<Integer> pinnedGroups) {
+            this(id, zone, liveness, hosting, freeBytes, drained, pinnedGroups, Set.of(), Set.of());
+        }
+    }
 
     /// The size and the write rate of one replica of a group.
     record Load(long bytes, long writeBytesPerSecond) {

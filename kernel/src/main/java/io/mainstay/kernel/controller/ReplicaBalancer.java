@@ -10,11 +10,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,6 +31,14 @@ final class ReplicaBalancer {
 
     private static final long MIN_EXCESS_BYTES = 1L << 30;
     private static final long MIN_EXCESS_BYTES_PER_SECOND = 4L << 20;
+
+    /// A node that uses more of its capacity sheds replicas, whatever the counts.
+    private static final double HIGH_FILL = 0.85;
+
+    /// Balancing fills no node beyond this share of its capacity.
+    private static final double MAX_TARGET_FILL = 0.7;
+
+    private static final long MIN_RELIEF_BYTES = 64L << 20;
 
     /// Bounds the search for a node to swap with.
     private static final int MAX_PARTNERS = 8;
@@ -64,6 +75,7 @@ final class ReplicaBalancer {
                 && IntStream.of(zones).anyMatch(zone -> group.othersInZone(zone, from) < crowding)
                 && model.bestTarget(group, from) instanceof Host to
                 && to.wantsReplicas()
+                && group.mayMove(from, to)
                 && group.othersInZone(to.zone, from) < crowding) {
             group.move(from, to);
             return true;
@@ -98,7 +110,7 @@ final class ReplicaBalancer {
             Group best = null;
             double lowestCost = Double.MAX_VALUE;
             for (Group group : movable) {
-                if (group.pool == pool && to.canTake(group)) {
+                if (group.pool == pool && fits(group, from, to)) {
                     double cost = cost(group, from, (from.bytes - to.bytes) / gap);
                     if (cost < lowestCost) {
                         best = group;
@@ -124,6 +136,12 @@ final class ReplicaBalancer {
         return rank + distance / (distance + MIN_EXCESS_BYTES);
     }
 
+    private static boolean fits(Group group, Host from, Host to) {
+        return to.canTake(group)
+                && to.fillWith(group.load.bytes()) <= MAX_TARGET_FILL
+                && group.mayMove(from, to);
+    }
+
     private static List<Group> movable(Host from, int zone) {
         List<Group> movable = new ArrayList<>();
         for (Group group : from.groups) {
@@ -132,6 +150,43 @@ final class ReplicaBalancer {
             }
         }
         return movable;
+    }
+
+    /// Returns the nodes that are neither the source nor the target of a move that can progress.
+    private List<Host> idleHosts() {
+        Set<Integer> busy = new HashSet<>();
+        for (Group group : model.groups) {
+            if (group.intent.moving() && group.hasQuorum()) {
+                busy.addAll(group.intent.catchingUp());
+                busy.addAll(group.intent.outgoing());
+            }
+        }
+        return hosts.stream()
+                .filter(host -> !busy.contains(host.id()))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /// Moves the largest replica that fits elsewhere off each node whose disk is filling up.
+    private List<Group> relieveFullDisks() {
+        List<Host> remaining = idleHosts();
+        remaining.sort(Comparator.comparingDouble(host -> host.fillWith(0)));
+        List<Group> changed = new ArrayList<>();
+        while (!remaining.isEmpty() && remaining.getLast().fillWith(0) > HIGH_FILL) {
+            Host from = remaining.removeLast();
+            for (Host to : remaining) {
+                Group largest =
+                        swappable(from, to).stream()
+                                .max(Comparator.comparingLong(group -> group.load.bytes()))
+                                .orElse(null);
+                if (largest != null && largest.load.bytes() >= MIN_RELIEF_BYTES) {
+                    largest.move(from, to);
+                    changed.add(largest);
+                    remaining.remove(to);
+                    break;
+                }
+            }
+        }
+        return changed;
     }
 
     /// Disk use or load.
@@ -158,10 +213,14 @@ final class ReplicaBalancer {
     }
 
     /// Swaps a large or busy replica of each overloaded node for a smaller one, which keeps the
-    /// counts even. A node takes part in at most one swap.
+    /// counts even. A node takes part in at most one swap. Disks that are filling up come first.
     ///
     /// @return the changed groups
     List<Group> evenOutUsage() {
+        List<Group> relieved = relieveFullDisks();
+        if (!relieved.isEmpty()) {
+            return relieved;
+        }
         Usage disk = usage(host -> host.bytes, Load::bytes, MIN_EXCESS_BYTES);
         List<Group> changed = evenOut(disk, null);
         return changed.isEmpty()
@@ -176,7 +235,7 @@ final class ReplicaBalancer {
 
     /// @param guarded an earlier measure, whose limit no swap may push a node over
     private List<Group> evenOut(Usage usage, @Nullable Usage guarded) {
-        List<Host> remaining = new ArrayList<>(hosts);
+        List<Host> remaining = idleHosts();
         remaining.sort(Comparator.comparingLong(usage::of));
         List<Group> changed = new ArrayList<>();
         while (!remaining.isEmpty() && usage.of(remaining.getLast()) > usage.limit) {
@@ -240,7 +299,11 @@ final class ReplicaBalancer {
 
     private static List<Group> swappable(Host from, Host to) {
         return movable(from, to.zone).stream()
-                .filter(group -> !group.isChanged() && to.canTake(group))
+                .filter(
+                        group ->
+                                !group.isChanged()
+                                        && !group.intent.moving()
+                                        && fits(group, from, to))
                 .toList();
     }
 }

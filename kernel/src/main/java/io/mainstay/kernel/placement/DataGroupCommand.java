@@ -70,6 +70,17 @@ public sealed interface DataGroupCommand {
 
     int SET_REBALANCING = 11;
 
+    /// From any node: like [Create], for a [reserved][DataGroups#reserved] group.
+    record CreateReserved(int group, int factor, List<Integer> replicas, int leader)
+            implements DataGroupCommand {}
+
+    int CREATE_RESERVED = 12;
+
+    /// From the controller: adds a group to [DataGroups#large], or removes it.
+    record SetLarge(int group, boolean isLarge) implements DataGroupCommand {}
+
+    int SET_LARGE = 13;
+
     /// Encodes the kind, then the fields.
     static ByteBuffer encode(DataGroupCommand command) {
         FieldWriter out = new FieldWriter(32);
@@ -95,6 +106,13 @@ public sealed interface DataGroupCommand {
                     out.number(COMPLETE_MOVE).number(group).number(version);
             case SetRebalancing(boolean requested) ->
                     out.number(SET_REBALANCING).number(requested ? 1 : 0);
+            case CreateReserved(int group, int factor, List<Integer> replicas, int leader) ->
+                    DataGroup.writeNumbers(
+                                    out.number(CREATE_RESERVED).number(group).number(factor),
+                                    replicas)
+                            .number(leader);
+            case SetLarge(int group, boolean isLarge) ->
+                    out.number(SET_LARGE).number(group).flag(isLarge);
             case CancelCreate(int group) -> out.number(CANCEL_CREATE).number(group);
             case MarkLost(int group, long version) ->
                     out.number(MARK_LOST).number(group).number(version);
@@ -127,6 +145,13 @@ public sealed interface DataGroupCommand {
             case CANCEL_CREATE -> new CancelCreate(subject);
             case MARK_LOST -> new MarkLost(subject, in.number());
             case SET_REBALANCING -> new SetRebalancing(subject != 0);
+            case CREATE_RESERVED ->
+                    new CreateReserved(
+                            subject,
+                            (int) in.number(),
+                            DataGroup.readNumbers(in),
+                            (int) in.number());
+            case SET_LARGE -> new SetLarge(subject, in.flag());
             default -> throw new Check.InvariantViolation("unknown data group command " + kind);
         };
     }

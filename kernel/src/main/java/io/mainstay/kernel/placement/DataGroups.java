@@ -26,6 +26,8 @@ import java.util.function.Predicate;
 /// @param requestedFactors the factors for which groups were requested
 /// @param acceptsReplicas the setting `cluster.replicas` of each node that has reported it
 /// @param rebalancing whether the operator has requested a rebalance that is not complete yet
+/// @param reserved the groups that hold only partitions with a replica assignment
+/// @param large the groups that new queues and partitions avoid because of their size
 public record DataGroups(
         SortedMap<Integer, DataGroup> byId,
         int initialCount,
@@ -33,14 +35,47 @@ public record DataGroups(
         int minFactor,
         Set<Integer> requestedFactors,
         Map<Integer, Boolean> acceptsReplicas,
-        boolean rebalancing) {
+        boolean rebalancing,
+        Set<Integer> reserved,
+        Set<Integer> large,
+        GroupConstraints constraints) {
     public static final int DEFAULT_FACTOR = 3;
     public static final int MAX_FACTOR = 5;
+
+    /// Bounds the reserved groups, and those of each factor that are added for size.
+    public static final int MAX_GROUPS_PER_NODE = 32;
+
+    /// A large group counts as having this many more queues or partitions.
+    private static final long LARGE_GROUP_LOAD = 1_000;
 
     public DataGroups {
         byId = Collections.unmodifiableSortedMap(new TreeMap<>(byId));
         requestedFactors = Collections.unmodifiableSet(new TreeSet<>(requestedFactors));
         acceptsReplicas = Collections.unmodifiableMap(new TreeMap<>(acceptsReplicas));
+        reserved = Collections.unmodifiableSet(new TreeSet<>(reserved));
+        large = Collections.unmodifiableSet(new TreeSet<>(large));
+    }
+
+    /// Creates groups of which none is reserved, large or constrained.
+    public DataGroups(
+            SortedMap<Integer, DataGroup> byId,
+            int initialCount,
+            int lastId,
+            int minFactor,
+            Set<Integer> requestedFactors,
+            Map<Integer, Boolean> acceptsReplicas,
+            boolean rebalancing) {
+        this(
+                byId,
+                initialCount,
+                lastId,
+                minFactor,
+                requestedFactors,
+                acceptsReplicas,
+                rebalancing,
+                Set.of(),
+                Set.of(),
+                GroupConstraints.NONE);
     }
 
     /// Returns the groups of a cluster that has recorded no placement.
@@ -63,10 +98,11 @@ public record DataGroups(
         return byId.values().stream().filter(DataGroup::isActive).map(DataGroup::id).toList();
     }
 
-    /// Returns the active groups with this replication factor, ordered by id.
+    /// Returns the active, unreserved groups with this replication factor, ordered by id.
     public List<DataGroup> withFactor(int factor) {
         return byId.values().stream()
                 .filter(group -> group.isActive() && group.factor() == factor)
+                .filter(group -> !reserved.contains(group.id()))
                 .toList();
     }
 
@@ -83,6 +119,19 @@ public record DataGroups(
     public int effectiveQueueFactor(int requested) {
         int wanted = requested <= 0 ? DEFAULT_FACTOR : requested;
         return Math.min(MAX_FACTOR, Math.max(minFactor, wanted) | 1);
+    }
+
+    /// Returns the first assigned node if it has a replica, else the leader that the controller chose;
+    /// -1 if there is none.
+    public int preferredLeader(int id) {
+        DataGroup group = byId.get(id);
+        if (group == null) {
+            return -1;
+        }
+        List<Integer> pin = constraints.pinOf(id);
+        return !pin.isEmpty() && group.replicas().contains(pin.getFirst())
+                ? pin.getFirst()
+                : group.leader();
     }
 
     /// Whether every group is adopted, and none is being created or moved.
@@ -111,7 +160,10 @@ public record DataGroups(
         }
         Collections.rotate(candidates, -Math.floorMod(seed, candidates.size()));
         Loads loads = new Loads();
-        candidates.forEach(group -> loads.add(group, load.applyAsLong(group.id())));
+        for (DataGroup group : candidates) {
+            long forSize = large.contains(group.id()) ? LARGE_GROUP_LOAD : 0;
+            loads.add(group, load.applyAsLong(group.id()) + forSize);
+        }
         Map<Integer, Integer> chosenByLeader = new HashMap<>();
         Comparator<DataGroup> order =
                 Comparator.<DataGroup>comparingInt(

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
@@ -46,6 +47,9 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
 
     private final SortedSet<Integer> requestedFactors = new TreeSet<>();
     private final SortedMap<Integer, Boolean> acceptsReplicas = new TreeMap<>();
+    private final SortedSet<Integer> reserved = new TreeSet<>();
+    private final SortedSet<Integer> large = new TreeSet<>();
+    private Supplier<GroupConstraints> constraints = () -> GroupConstraints.NONE;
     private int lastCreated;
     private boolean rebalancing;
     private int minFactor;
@@ -61,6 +65,12 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         this.view = applied();
     }
 
+    /// Sets the source of the constraints as of the command that is being applied. Call it before
+    /// `meta` is opened.
+    public void setConstraints(Supplier<GroupConstraints> source) {
+        constraints = source;
+    }
+
     /// Returns the published groups. Callable on any thread.
     public DataGroups view() {
         return view;
@@ -68,9 +78,12 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
 
     /// Returns the groups as of the command that is being applied. Only for the apply thread of
     /// `meta`.
+    @SuppressWarnings("ReferenceEquality") // Unchanged constraints are the same object.
     public DataGroups applied() {
         int count = initialCount.getAsInt();
-        if (applied == null || applied.initialCount() != count) {
+        if (applied == null
+                || applied.initialCount() != count
+                || applied.constraints() != constraints.get()) {
             SortedMap<Integer, DataGroup> all = new TreeMap<>(groups);
             GroupKind.DATA.ids(count).forEach(id -> all.putIfAbsent(id, notAdopted(id)));
             applied =
@@ -81,7 +94,10 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             minFactor,
                             requestedFactors,
                             acceptsReplicas,
-                            rebalancing);
+                            rebalancing,
+                            reserved,
+                            large,
+                            constraints.get());
         }
         return applied;
     }
@@ -140,6 +156,10 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             group -> group.state() != State.CREATING && !voters.isEmpty(),
                             group -> group.movingTo(voters, leader).settledAs(State.ACTIVE));
             case Create create -> create(create);
+            case DataGroupCommand.CreateReserved(int id, int factor, var replicas, int leader) ->
+                    create(new Create(id, factor, replicas, leader)) && reserved.add(id);
+            case DataGroupCommand.SetLarge(int id, boolean isLarge) ->
+                    isLarge ? large.add(id) : large.remove(id);
             case Assign(int id, long version, List<Integer> replicas, int leader) ->
                     update(
                             id,
@@ -158,10 +178,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             group -> group.withCaughtUp(node));
             case CompleteMove(int id, long version) ->
                     update(id, version, DataGroup::moving, group -> group.settledAs(State.ACTIVE));
-            case CancelCreate(int id) -> {
-                DataGroup group = groups.get(id);
-                yield group != null && group.state() == State.CREATING && groups.remove(id, group);
-            }
+            case CancelCreate(int id) -> cancelCreate(id);
             case MarkLost(int id, long version) ->
                     update(
                             id,
@@ -196,6 +213,16 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         return true;
     }
 
+    private boolean cancelCreate(int id) {
+        DataGroup group = groups.get(id);
+        if (group == null || group.state() != State.CREATING) {
+            return false;
+        }
+        groups.remove(id);
+        reserved.remove(id);
+        return true;
+    }
+
     private boolean update(
             int id, long version, Predicate<DataGroup> condition, UnaryOperator<DataGroup> change) {
         DataGroup group = groups.get(id);
@@ -227,7 +254,12 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
         out.number(groups.size());
         groups.values().forEach(group -> group.write(out));
-        sink.write(out.flag(rebalancing).finish());
+        out.flag(rebalancing);
+        if (!reserved.isEmpty() || !large.isEmpty()) {
+            DataGroup.writeNumbers(out, reserved);
+            DataGroup.writeNumbers(out, large);
+        }
+        sink.write(out.finish());
     }
 
     @Override
@@ -251,6 +283,12 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
             groups.put(group.id(), group);
         }
         rebalancing = in.flag();
+        reserved.clear();
+        large.clear();
+        if (in.hasMore()) {
+            reserved.addAll(DataGroup.readNumbers(in));
+            large.addAll(DataGroup.readNumbers(in));
+        }
         applied = null;
     }
 

@@ -174,7 +174,11 @@ public final class GroupDirectory implements ReplicaListener {
         return new HostReport(
                 freeBytes,
                 copiedBytes,
-                hosted.values().stream().map(ReplicaMeter::report).toList());
+                hosted.values().stream().map(ReplicaMeter::report).toList(),
+                hosted.entrySet().stream()
+                        .filter(each -> each.getValue().isFenced())
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 
     private boolean isLive(int node) {

@@ -14,7 +14,9 @@ import java.util.List;
 /// @param copiedBytes the bytes that new data replicas received before they became voters, since
 ///     the node started
 /// @param replicas the hosted replicas of every kind of raft group
-public record HostReport(long freeBytes, long copiedBytes, List<ReplicaReport> replicas) {
+/// @param fenced the groups whose replica is fenced
+public record HostReport(
+        long freeBytes, long copiedBytes, List<ReplicaReport> replicas, List<Integer> fenced) {
 
     /// Returns null if the node has no replica of the group.
     public @Nullable ReplicaReport replica(int group) {
@@ -39,6 +41,7 @@ public record HostReport(long freeBytes, long copiedBytes, List<ReplicaReport> r
     public void write(FieldWriter out) {
         out.number(freeBytes).number(copiedBytes).number(replicas.size());
         replicas.forEach(replica -> replica.write(out));
+        DataGroup.writeNumbers(out, fenced);
     }
 
     /// Ignores fields that a later release appends.
@@ -49,6 +52,7 @@ public record HostReport(long freeBytes, long copiedBytes, List<ReplicaReport> r
         for (int left = in.count(11); left > 0; left--) {
             replicas.add(ReplicaReport.read(in));
         }
-        return new HostReport(freeBytes, copiedBytes, List.copyOf(replicas));
+        return new HostReport(
+                freeBytes, copiedBytes, List.copyOf(replicas), DataGroup.readNumbers(in));
     }
 }

@@ -52,4 +52,8 @@ final class ReplicaMeter {
     ReplicaReport report() {
         return ReplicaReport.of(replica, Math.round(bytesPerSecond));
     }
+
+    boolean isFenced() {
+        return replica.status().role() == RaftGroup.Role.FENCED;
+    }
 }

@@ -91,6 +91,8 @@ public record RpcMethod<Q, A>(
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
+        public static final int ELECT_PREFERRED_LEADER = 200;
+
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;
         public static final int TOPIC_DESCRIBE_GROUPS = 236;

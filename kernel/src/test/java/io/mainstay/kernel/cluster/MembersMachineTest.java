@@ -214,4 +214,24 @@ class MembersMachineTest {
         assertRejected(apply(new LeaveIfRedundant(2)), "group 1");
         assertThat(apply(new Leave(4))).isInstanceOf(Done.class);
     }
+
+    @Test
+    void unnamedNodeIsNamedAfterItsNumberUnlessItWasNodeOne() {
+        assertThat(List.of("", "node-1", "formerly-named"))
+                .map(
+                        name ->
+                                ClusterMembers.NONE
+                                        .with(
+                                                new ClusterMember(
+                                                        2,
+                                                        name,
+                                                        "d",
+                                                        "",
+                                                        new TreeMap<>(),
+                                                        "",
+                                                        "",
+                                                        1))
+                                        .defaultNameOf(2))
+                .containsExactly("node-2", "node-1", "node-2");
+    }
 }

@@ -186,4 +186,16 @@ class VoterPlanTest {
             assertThat(then).doesNotContain(node).hasSizeGreaterThanOrEqualTo(voters.size());
         }
     }
+
+    @Test
+    void votesOfDeadNodesMoveToObserversAsFarAsThereAreAny() {
+        Set<Integer> dead = Set.of(1, 2);
+        Set<Integer> up = Set.of(3, 4, 5, 6);
+        assertThat(VoterPlan.nextChange(members(6), up, List.of(1, 2, 3, 4, 5), dead))
+                .isEqualTo(new VoterPlan.Change(6, true));
+        assertThat(VoterPlan.nextChange(members(6), up, List.of(1, 2, 3, 4, 5, 6), dead))
+                .isEqualTo(new VoterPlan.Change(1, false));
+        assertThat(VoterPlan.nextChange(members(6), up, List.of(2, 3, 4, 5, 6), dead)).isNull();
+        assertThat(VoterPlan.nextChange(members(3), Set.of(2, 3), VOTERS, Set.of(1))).isNull();
+    }
 }

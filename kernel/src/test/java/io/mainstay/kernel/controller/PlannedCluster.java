@@ -11,6 +11,7 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.GroupConstraints;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ final class PlannedCluster {
     final SortedMap<Integer, Node> nodes = new TreeMap<>();
     final Map<Integer, Load> loads = new HashMap<>();
     boolean balance = true;
+    GroupConstraints constraints = GroupConstraints.NONE;
 
     /// The replicas that were copied, and their bytes.
     int copied;
@@ -44,6 +46,7 @@ final class PlannedCluster {
     PlannedCluster(int groups, long seed) {
         machine = new DataGroupsMachine(() -> groups);
         random = new Random(seed);
+        machine.setConstraints(() -> constraints);
         IntStream.rangeClosed(1, groups)
                 .forEach(id -> apply(new DataGroupCommand.Adopt(id, 0, List.of(1), 1)));
     }
@@ -95,15 +98,18 @@ final class PlannedCluster {
     }
 
     List<DataGroupCommand> plan() {
-        return PlacementPlanner.plan(
-                new PlanInput(
-                        intent(),
-                        List.copyOf(nodes.values()),
-                        loads,
-                        VoterPlan.voterCount(nodes.size()),
-                        MAX_MOVES,
-                        balance,
-                        true));
+        return PlacementPlanner.plan(input());
+    }
+
+    PlanInput input() {
+        return new PlanInput(
+                intent(),
+                List.copyOf(nodes.values()),
+                loads,
+                VoterPlan.voterCount(nodes.size()),
+                MAX_MOVES,
+                balance,
+                true);
     }
 
     /// Plans once, and completes about half of the moves whose new replicas are up.

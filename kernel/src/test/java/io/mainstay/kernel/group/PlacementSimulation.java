@@ -11,6 +11,7 @@ import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.kernel.placement.GroupState;
 
 import org.apache.kafka.common.Uuid;
@@ -82,6 +83,7 @@ final class PlacementSimulation implements SimWorkload {
     private ClusterMembers members = ClusterMembers.NONE;
     private DataGroups intent = DataGroups.initial(KernelSimulation.DATA_GROUPS);
 
+    private GroupConstraints constraints = GroupConstraints.NONE;
     private int invited = 1;
     private int started;
     private int departures;
@@ -124,6 +126,7 @@ final class PlacementSimulation implements SimWorkload {
                 () -> invited = Math.min(simulation.nodes, invited + 1));
         simulation.scheduleFault(1_500, this::depart);
         simulation.scheduleFault(5_000, this::stayDown);
+        simulation.scheduleFault(2_000, this::assign);
         while (nowMs() < chaosMs) {
             advance();
         }
@@ -213,7 +216,11 @@ final class PlacementSimulation implements SimWorkload {
         Set<Integer> reachable = new HashSet<>(leader.groups.followers(0));
         reachable.removeAll(lost);
         VoterPlan.Change change =
-                VoterPlan.nextChange(members.byNode().values(), reachable, voters);
+                VoterPlan.nextChange(
+                        members.byNode().values(),
+                        reachable,
+                        voters,
+                        services.get(leader.id).deadNodes());
         if (change != null && next > 1) {
             var unused =
                     leader.groups.changeVoter(
@@ -269,6 +276,21 @@ final class PlacementSimulation implements SimWorkload {
     private int randomMember() {
         List<Integer> ids = members.byNode().keySet().stream().filter(id -> id <= started).toList();
         return ids.isEmpty() ? 1 : ids.get(random.nextInt(ids.size()));
+    }
+
+    /// Requests a group for a replica assignment, and pins it. The previous group becomes free again.
+    private void assign() {
+        List<Integer> nodes = Stream.generate(this::randomMember).limit(3).distinct().toList();
+        if (simulation.node(nodes.getFirst()).up) {
+            var _ =
+                    services.get(nodes.getFirst())
+                            .ensureGroupOn(3, nodes)
+                            .thenAccept(
+                                    group ->
+                                            constraints =
+                                                    new GroupConstraints(
+                                                            Map.of(group, nodes), Map.of()));
+        }
     }
 
     /// Lets nodes leave and be lost in turn.
@@ -388,6 +410,7 @@ final class PlacementSimulation implements SimWorkload {
                         new MembersMachine(),
                         new DataGroupsMachine(() -> KernelSimulation.DATA_GROUPS));
         metas.put(host.node(), meta);
+        meta.groups.setConstraints(() -> constraints);
         return List.of(meta.members, meta.groups);
     }
 
@@ -421,7 +444,10 @@ final class PlacementSimulation implements SimWorkload {
                 view.minFactor(),
                 view.requestedFactors(),
                 view.acceptsReplicas(),
-                view.rebalancing());
+                view.rebalancing(),
+                view.reserved(),
+                view.large(),
+                view.constraints());
     }
 
     @Override
@@ -456,6 +482,11 @@ final class PlacementSimulation implements SimWorkload {
         @Override
         public boolean isUp(int node) {
             return simulation.node(node).up && !simulation.network.isPartitioned(node, self);
+        }
+
+        @Override
+        public boolean isFenced(int node, int group) {
+            return false;
         }
 
         @Override

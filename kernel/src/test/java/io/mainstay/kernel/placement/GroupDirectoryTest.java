@@ -88,7 +88,9 @@ class GroupDirectoryTest {
                         0,
                         List.of(followers));
         ByteBuffer bytes =
-                GroupDirectory.REPORT.requestCodec().write(new HostReport(0, 0, List.of(replica)));
+                GroupDirectory.REPORT
+                        .requestCodec()
+                        .write(new HostReport(0, 0, List.of(replica), List.of()));
         peers.handler.onRequest(
                 node,
                 ByteBuffer.allocate(Integer.BYTES + bytes.remaining())

@@ -205,7 +205,7 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "node.id",
                         "node-1",
-                        "Name of this node in logs, metrics and the console."));
+                        "Name of this node in logs, metrics and the console. A node that joins without one is named after its number, such as node-2."));
         to.add(
                 Setting.of(
                         Type.TEXT,

@@ -72,7 +72,7 @@ public final class ClusterAdminService implements ClusterAdmin {
         this.balancer = balancer;
         this.removals = new NodeRemovalHandler(cluster, collector, contents, groups.nodeId());
         this.replacements = new NodeReplacementHandler(cluster, collector, contents);
-        this.rebalances = new LeaderRebalanceHandler(cluster, collector);
+        this.rebalances = new LeaderRebalanceHandler(cluster, collector, balancer);
         this.replicaMoves = new ReplicaMoveHandler(cluster, collector, balancer);
     }
 

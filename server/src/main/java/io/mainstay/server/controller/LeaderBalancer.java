@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.function.BiPredicate;
 
 /// Plans a leader for each raft group, so that all nodes carry about the same load, with as few
 /// leader moves as possible.
@@ -44,9 +44,11 @@ record LeaderBalancer(
     private static final double MIN_GAIN = 0.000_2;
 
     /// @param earlier a snapshot taken a few seconds before `now`
-    /// @param mayLead whether a node is reachable and not drained
+    /// @param mayLead whether a node may become the leader of a group
     static LeaderBalancer of(
-            ClusterStatusSnapshot earlier, ClusterStatusSnapshot now, IntPredicate mayLead) {
+            ClusterStatusSnapshot earlier,
+            ClusterStatusSnapshot now,
+            BiPredicate<Integer, Integer> mayLead) {
         Collection<RaftGroupReport> groups = now.groups().values();
         Map<Integer, Long> load = new TreeMap<>();
         for (RaftGroupReport group : groups) {
@@ -60,7 +62,9 @@ record LeaderBalancer(
 
     /// @param load the load in bytes, by group id
     static LeaderBalancer of(
-            Collection<RaftGroupReport> groups, Map<Integer, Long> load, IntPredicate mayLead) {
+            Collection<RaftGroupReport> groups,
+            Map<Integer, Long> load,
+            BiPredicate<Integer, Integer> mayLead) {
         long total = load.values().stream().mapToLong(Long::longValue).sum();
         double fixed = total < MIN_SAMPLE_BYTES ? 1 : FIXED_COST_SHARE;
         Map<Integer, Double> weights = new TreeMap<>();
@@ -71,7 +75,7 @@ record LeaderBalancer(
             double weight = fixed / groups.size() + (1 - fixed) * loadShare;
             weights.put(group.id(), weight);
             group.voters().stream()
-                    .filter(mayLead::test)
+                    .filter(node -> mayLead.test(node, group.id()))
                     .forEach(node -> nodeLoads.putIfAbsent(node, 0.0));
             if (group.leader() >= 0) {
                 nodeLoads.merge(group.leader(), weight, Double::sum);
@@ -114,7 +118,7 @@ record LeaderBalancer(
             Map<Integer, Double> weights,
             Map<Integer, Integer> leaders,
             Map<Integer, Double> nodeLoads,
-            IntPredicate mayLead) {
+            BiPredicate<Integer, Integer> mayLead) {
         Candidate best = null;
         for (RaftGroupReport group : groups) {
             int from = leaders.getOrDefault(group.id(), -1);
@@ -126,7 +130,7 @@ record LeaderBalancer(
                 double gain = 2 * weight * (loadDifference - weight) - MOVE_COST * weight;
                 if (from >= 0
                         && to != from
-                        && mayLead.test(to)
+                        && mayLead.test(to, group.id())
                         && gain > (best == null ? MIN_GAIN : best.gain)) {
                     best = new Candidate(group.id(), from, to, weight, gain);
                 }

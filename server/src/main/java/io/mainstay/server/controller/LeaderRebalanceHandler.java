@@ -5,6 +5,8 @@ import io.mainstay.head.base.status.NodeLoadJson;
 import io.mainstay.head.base.status.RebalanceJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 
@@ -26,8 +28,11 @@ final class LeaderRebalanceHandler {
 
     private final ClusterManager cluster;
     private final ClusterStatusCollector collector;
+    private final PlacementService placement;
 
-    LeaderRebalanceHandler(ClusterManager cluster, ClusterStatusCollector collector) {
+    LeaderRebalanceHandler(
+            ClusterManager cluster, ClusterStatusCollector collector, PlacementService placement) {
+        this.placement = placement;
         this.cluster = cluster;
         this.collector = collector;
     }
@@ -75,11 +80,23 @@ final class LeaderRebalanceHandler {
                 .filter(ClusterMember::isDrained)
                 .map(ClusterMember::node)
                 .forEach(eligible::remove);
-        LeaderBalancer balance = LeaderBalancer.of(earlier, now, eligible::contains);
+        LeaderBalancer balance =
+                LeaderBalancer.of(
+                        earlier,
+                        now,
+                        (node, group) -> eligible.contains(node) && isAllowedLeader(node, group));
         RebalanceJson plan = toJson(now, balance);
         return dryRun || balance.moves().isEmpty()
                 ? CompletableFuture.completedFuture(plan)
                 : assignLeaders(balance.leaders()).thenApply(done -> plan);
+    }
+
+    private boolean isAllowedLeader(int node, int group) {
+        GroupConstraints constraints = placement.constraints();
+        List<Integer> pin = constraints.pinOf(group);
+        return (pin.isEmpty() || pin.getFirst() == node)
+                && cluster.members().byNode().get(node) instanceof ClusterMember member
+                && constraints.isServedBy(group, member.listeners().keySet());
     }
 
     /// @param leaders the preferred leader by raft group; groups that are not listed are assigned

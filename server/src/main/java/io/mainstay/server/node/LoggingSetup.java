@@ -7,6 +7,8 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public final class LoggingSetup {
         // Kafka warns about routine elections and fetches. The raft group package logs the relevant
         // events.
         context.getLogger("org.apache.kafka").setLevel(Level.ERROR);
+        console.addFilter(new VoterUpdateRetryFilter());
         // Netty warns on machines that have only a loopback interface.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
@@ -64,5 +67,18 @@ public final class LoggingSetup {
         encoder.setPattern(PATTERN);
         encoder.start();
         return encoder;
+    }
+
+    /// Drops the raft engine's error about a voter update that its leader has put off, as it does
+    /// during every change of the voters. The follower retries by itself.
+    static final class VoterUpdateRetryFilter extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return event.getLoggerName().startsWith("org.apache.kafka.raft")
+                            && event.getFormattedMessage()
+                                    .contains("REQUEST_TIMED_OUT in UPDATE_RAFT_VOTER")
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
     }
 }

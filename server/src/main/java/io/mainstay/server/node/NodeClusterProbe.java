@@ -29,20 +29,23 @@ record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long w
         return directory.node(node) != null;
     }
 
-    /// Offers half of the space above the watermark, which leaves room for the replicas to grow.
     @Override
     public long freeBytes(int node) {
         HostReport report = directory.node(node);
         if (report == null) {
             return -1;
         }
-        return report.freeBytes() < 0
-                ? Long.MAX_VALUE
-                : Math.floorDiv(report.freeBytes() - watermarkBytes, 2);
+        return report.freeBytes() < 0 ? Long.MAX_VALUE : report.freeBytes() - watermarkBytes;
     }
 
     @Override
     public @Nullable GroupState group(int id) {
         return directory.group(id);
+    }
+
+    @Override
+    public boolean isFenced(int node, int group) {
+        HostReport report = directory.node(node);
+        return report != null && report.fenced().contains(group);
     }
 }

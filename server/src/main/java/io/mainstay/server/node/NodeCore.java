@@ -30,6 +30,7 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
@@ -149,7 +150,7 @@ public record NodeCore(
         ClusterManager cluster =
                 ClusterManager.open(
                         platform,
-                        config.nodeId(),
+                        config.values().isExplicitlySet("node.id") ? config.nodeId() : "",
                         VersionCommand.version(),
                         config.values().isOn("peer.enabled"));
         parts.add(cluster);
@@ -333,9 +334,11 @@ public record NodeCore(
                                 PlacementConfig.DEFAULT_BALANCE_AFTER),
                         platform.clock());
         dataGroups.addListener(service::wakeUp);
+        cluster.setDeadNodes(service::deadNodes);
         cluster.machine().addListener(service::wakeUp);
         services.register(PlacementService.class, service);
         services.register(GroupProvisioner.class, service);
+        services.register(AssignedGroupProvisioner.class, service);
     }
 
     private static List<StateMachine<?, ?>> machines(

@@ -126,7 +126,7 @@ public final class ServerNode implements StartedNode {
             node.watchAddresses(core.cluster()::setListeners);
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
             node.hasStarted = true;
-            LOG.info("node {} is ready: {}", config.nodeId(), node.addresses());
+            LOG.info("node {} is ready: {}", core.cluster().name(), node.addresses());
             return node;
         } catch (IOException | RuntimeException e) {
             node.close();
@@ -204,7 +204,7 @@ public final class ServerNode implements StartedNode {
         NodeBackupWriter backupWriter =
                 new NodeBackupWriter(
                         config.dataDir(),
-                        config.nodeId(),
+                        core.cluster().name(),
                         VersionCommand.version(),
                         core.groups(),
                         core.journal(),
@@ -216,7 +216,7 @@ public final class ServerNode implements StartedNode {
                         core.cluster(),
                         core.groups(),
                         core.platform().clock(),
-                        config.nodeId(),
+                        core.cluster().name(),
                         () ->
                                 NodeCapacity.of(
                                         core.platform().disk(),
@@ -242,7 +242,7 @@ public final class ServerNode implements StartedNode {
         metrics.registerNode(health, core);
         NodeOverview overview =
                 new NodeOverview(
-                        config.nodeId(),
+                        core.cluster().name(),
                         BuildInfo.current(),
                         core.groups(),
                         core.journal(),
@@ -274,7 +274,7 @@ public final class ServerNode implements StartedNode {
                 new HeadContext(
                         config.values(),
                         new NodeIdentity(
-                                config.nodeId(),
+                                core.cluster().name(),
                                 core.groups().clusterId(),
                                 VersionCommand.version()),
                         config.bind(),
@@ -389,7 +389,7 @@ public final class ServerNode implements StartedNode {
         BackupScheduler scheduler =
                 BackupScheduler.start(
                         plan.get(),
-                        config.nodeId(),
+                        core.cluster().name(),
                         backupWriter,
                         core.platform().clock(),
                         core.platform().threads());

@@ -27,7 +27,7 @@ class LeaderBalancerTest {
 
     @Test
     void idleGroupsStayWhereTheyAre() {
-        assertThat(LeaderBalancer.of(groups(), Map.of(), node -> true).moves()).isEmpty();
+        assertThat(LeaderBalancer.of(groups(), Map.of(), (_, _) -> true).moves()).isEmpty();
     }
 
     @Test
@@ -36,7 +36,7 @@ class LeaderBalancerTest {
         groups().forEach(group -> load.put(group.id(), 1L << 20));
         load.put(1, 6L << 20);
         load.put(4, 5L << 20);
-        LeaderBalancer shares = LeaderBalancer.of(groups(), load, node -> true);
+        LeaderBalancer shares = LeaderBalancer.of(groups(), load, (_, _) -> true);
         assertThat(shares.leaders().get(1)).isNotEqualTo(shares.leaders().get(4));
         assertThat(shares.moves()).hasSizeLessThan(5);
         assertThat(Collections.max(shares.before().values())).isGreaterThan(0.6);
@@ -49,7 +49,7 @@ class LeaderBalancerTest {
         Map<Integer, Long> load = new TreeMap<>();
         groups().forEach(group -> load.put(group.id(), 1L << 10));
         load.put(1, 50L << 20);
-        LeaderBalancer shares = LeaderBalancer.of(groups(), load, node -> true);
+        LeaderBalancer shares = LeaderBalancer.of(groups(), load, (_, _) -> true);
         assertThat(shares.moves()).isNotEmpty().allMatch(move -> move.from() == 1);
         assertThat(shares.leaders()).containsEntry(1, 1);
         assertThat(shares.leaders().values().stream().filter(node -> node == 1)).hasSize(1);
@@ -58,7 +58,7 @@ class LeaderBalancerTest {
     @Test
     void ineligibleNodeGetsNoGroup() {
         Map<Integer, Long> load = Map.of(1, 5L << 20, 4, 5L << 20);
-        LeaderBalancer shares = LeaderBalancer.of(groups(), load, node -> node != 2);
+        LeaderBalancer shares = LeaderBalancer.of(groups(), load, (node, _) -> node != 2);
         assertThat(shares.moves()).noneMatch(move -> move.to() == 2);
         assertThat(shares.leaders().get(1)).isNotEqualTo(shares.leaders().get(4));
     }
@@ -68,7 +68,7 @@ class LeaderBalancerTest {
         RaftGroupReport lone = new RaftGroupReport(9, "9", 1, 1, List.of(1), 0, 0);
         List<RaftGroupReport> groups = new ArrayList<>(groups());
         groups.add(lone);
-        LeaderBalancer shares = LeaderBalancer.of(groups, Map.of(9, 50L << 20), node -> true);
+        LeaderBalancer shares = LeaderBalancer.of(groups, Map.of(9, 50L << 20), (_, _) -> true);
         assertThat(shares.leaders()).doesNotContainKey(9);
         assertThat(shares.leaders().values()).doesNotContain(1);
     }

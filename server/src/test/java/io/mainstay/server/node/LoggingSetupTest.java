@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.spi.FilterReply;
 
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 class LoggingSetupTest {
 
@@ -34,5 +36,19 @@ class LoggingSetupTest {
                 .endsWith(
                         "INFO  Amqp               no exchange 'x??12:00:00.000 ERROR Node all is lost?[2J?2J\tö'\n");
         assertThat(logged(true, name).strip()).doesNotContain("\n", "\u001b");
+    }
+
+    @Test
+    void onlyRetriedVoterUpdatesAreDropped() {
+        assertThat(List.of("REQUEST_TIMED_OUT", "VOTER_NOT_FOUND"))
+                .map(
+                        error -> {
+                            LoggingEvent event = new LoggingEvent();
+                            event.setLoggerName("org.apache.kafka.raft.KafkaRaftClient");
+                            event.setMessage("Unexpected error {} in {} response");
+                            event.setArgumentArray(new Object[] {error, "UPDATE_RAFT_VOTER"});
+                            return new LoggingSetup.VoterUpdateRetryFilter().decide(event);
+                        })
+                .containsExactly(FilterReply.DENY, FilterReply.NEUTRAL);
     }
 }

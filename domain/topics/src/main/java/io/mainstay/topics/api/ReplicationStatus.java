@@ -31,6 +31,9 @@ public interface ReplicationStatus {
     /// Returns the move of a partition's raft group; `null` if none is in progress.
     @Nullable Reassignment reassignment(TopicView topic, int partition);
 
+    /// Returns how many replicas a partition has once its move, if any, is complete.
+    int replicaCount(TopicView topic, int partition);
+
     /// Returns a topic's replication factor. A cluster with fewer nodes keeps fewer replicas.
     int factor(TopicView topic);
 

@@ -19,6 +19,7 @@ public sealed interface TopicChangeOutcome {
         BAD_PARTITIONS,
         BAD_SETTING,
         BAD_REPLICATION_FACTOR,
+        BAD_ASSIGNMENT,
         /// A later retry may succeed.
         UNAVAILABLE,
         /// The namespace has reached its quota of topics or partitions.

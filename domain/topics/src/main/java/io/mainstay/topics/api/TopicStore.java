@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -40,6 +41,26 @@ public interface TopicStore {
 
     /// Creates, alters or deletes a topic. Completes when this node has applied the change.
     CompletableFuture<TopicChangeOutcome> change(TopicChange change);
+
+    /// Creates or grows a topic on the given nodes. Below format level 5 every partition is on all
+    /// [data nodes][ReplicationStatus#dataNodes], and the cluster chooses the leaders.
+    ///
+    /// @param assignment the data nodes of each new partition, with the preferred leader first; empty
+    ///     to let the cluster choose
+    CompletableFuture<TopicChangeOutcome> change(
+            TopicChange change, List<List<Integer>> assignment);
+
+    /// Starts moving a raft group, with everything in it, to these nodes and keeps it there.
+    ///
+    /// @param partitions the partitions that request it, by topic name; all in that raft group
+    /// @param nodes as many as the group has replicas, with the preferred leader first
+    CompletableFuture<TopicChangeOutcome> reassign(
+            int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes);
+
+    /// Transfers the leadership of a partition's raft group to its preferred leader.
+    ///
+    /// @return whether that node leads it now
+    CompletableFuture<Boolean> electPreferredLeader(TopicView topic, int partition);
 
     /// Returns the outcome that a change would have, without applying it.
     CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change);

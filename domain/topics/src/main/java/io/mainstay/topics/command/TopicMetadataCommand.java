@@ -3,6 +3,7 @@ package io.mainstay.topics.command;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicChange;
 
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -26,4 +27,19 @@ public sealed interface TopicMetadataCommand {
     /// @param marks by partition
     record MarkArrivals(UUID id, String name, Map<Integer, ArrivalMark> marks)
             implements TopicMetadataCommand {}
+
+    /// A [Change] that creates or grows a topic in the given raft groups, and pins them.
+    ///
+    /// @param partitions one for each new partition
+    record AssignedChange(UUID id, TopicChange change, List<Pin> partitions)
+            implements TopicMetadataCommand {}
+
+    /// Pins the raft group of these partitions, unless it has others with a different assignment.
+    record Reassign(Pin pin, List<PartitionName> partitions) implements TopicMetadataCommand {}
+
+    /// A raft group and its assigned nodes, with the preferred leader first.
+    record Pin(int group, List<Integer> nodes) {}
+
+    /// @param topic the [stored name][TopicView#storedName]
+    record PartitionName(String topic, int index) {}
 }

@@ -10,15 +10,20 @@ import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
 import io.mainstay.topics.api.TopicChange.Delete;
 import io.mainstay.topics.api.TopicChange.Grow;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
 import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
+import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
+import io.mainstay.topics.command.TopicMetadataCommand.Pin;
+import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -40,6 +45,12 @@ public final class TopicMetadataCommandCodec {
 
     private static final int MARK_ARRIVALS = 9;
 
+    /// Followed by the pins, then the kind, name and fields of a [Change].
+    private static final int ASSIGNED_CHANGE = 10;
+
+    /// Has a zero id and no name.
+    private static final int REASSIGN = 11;
+
     private TopicMetadataCommandCodec() {}
 
     /// The format level that a command needs.
@@ -49,8 +60,18 @@ public final class TopicMetadataCommandCodec {
 
     public static ByteBuffer encode(TopicMetadataCommand command) {
         return switch (command) {
-            case Change(UUID id, TopicChange change) -> encodeChange(id, change, ENFORCED);
-            case LegacyChange(UUID id, TopicChange change) -> encodeChange(id, change, 0);
+            case Change(UUID id, TopicChange change) -> encodeChange(begin(id), change, ENFORCED);
+            case LegacyChange(UUID id, TopicChange change) -> encodeChange(begin(id), change, 0);
+            case AssignedChange(UUID id, TopicChange change, List<Pin> partitions) -> {
+                FieldWriter out = begin(id).number(ASSIGNED_CHANGE);
+                FieldLists.write(out, partitions, TopicMetadataCommandCodec::writePin);
+                yield encodeChange(out, change, ENFORCED);
+            }
+            case Reassign reassign -> {
+                FieldWriter out = begin(new UUID(0, 0)).number(REASSIGN);
+                writeReassign(out, reassign);
+                yield out.finish();
+            }
             case MarkArrivals(UUID id, String name, var marks) -> {
                 FieldWriter out = begin(id).number(MARK_ARRIVALS).text(name);
                 writeMarks(marks, out);
@@ -84,8 +105,29 @@ public final class TopicMetadataCommandCodec {
         return Collections.unmodifiableMap(marks);
     }
 
-    private static ByteBuffer encodeChange(UUID id, TopicChange change, int kindOffset) {
-        FieldWriter out = begin(id);
+    private static void writePin(FieldWriter out, Pin pin) {
+        FieldLists.write(out.number(pin.group()), pin.nodes(), (_, node) -> out.number(node));
+    }
+
+    private static Pin readPin(FieldReader in) {
+        return new Pin((int) in.number(), FieldLists.readInts(in));
+    }
+
+    public static void writeReassign(FieldWriter out, Reassign reassign) {
+        writePin(out, reassign.pin());
+        FieldLists.write(
+                out,
+                reassign.partitions(),
+                (_, each) -> out.text(each.topic()).number(each.index()));
+    }
+
+    public static Reassign readReassign(FieldReader in) {
+        return new Reassign(
+                readPin(in),
+                FieldLists.read(in, _ -> new PartitionName(in.text(), (int) in.number())));
+    }
+
+    private static ByteBuffer encodeChange(FieldWriter out, TopicChange change, int kindOffset) {
         switch (change) {
             case Create(String name, int partitions, var settings, int factor) -> {
                 out.number(CREATE + kindOffset).text(name).number(partitions);
@@ -122,27 +164,34 @@ public final class TopicMetadataCommandCodec {
         FieldReader in = new FieldReader(bytes);
         UUID id = new UUID(in.number(), in.number());
         int kind = (int) in.number();
+        return switch (kind) {
+            case MARK_ARRIVALS -> new MarkArrivals(id, in.text(), readMarks(in));
+            case REASSIGN -> readReassign(in);
+            case ASSIGNED_CHANGE -> {
+                List<Pin> partitions = FieldLists.read(in, TopicMetadataCommandCodec::readPin);
+                yield new AssignedChange(id, readChange((int) in.number(), in), partitions);
+            }
+            default ->
+                    kind <= CONFIGURE
+                            ? new LegacyChange(id, readChange(kind, in))
+                            : new Change(id, readChange(kind, in));
+        };
+    }
+
+    private static TopicChange readChange(int kind, FieldReader in) {
         String name = in.text();
-        if (kind == MARK_ARRIVALS) {
-            return new MarkArrivals(id, name, readMarks(in));
-        }
-        boolean legacy = kind <= CONFIGURE;
-        TopicChange change =
-                switch (legacy ? kind : kind - ENFORCED) {
-                    case CREATE ->
-                            new Create(
-                                    name,
-                                    (int) in.number(),
-                                    withoutNulls(read(in)),
-                                    in.hasMore() ? (int) in.number() : 0);
-                    case DELETE -> new Delete(name);
-                    case GROW -> new Grow(name, (int) in.number());
-                    case CONFIGURE -> new Configure(name, read(in));
-                    default ->
-                            throw new Check.InvariantViolation(
-                                    "Unknown topic command kind " + kind);
-                };
-        return legacy ? new LegacyChange(id, change) : new Change(id, change);
+        return switch (kind <= CONFIGURE ? kind : kind - ENFORCED) {
+            case CREATE ->
+                    new Create(
+                            name,
+                            (int) in.number(),
+                            withoutNulls(read(in)),
+                            in.hasMore() ? (int) in.number() : 0);
+            case DELETE -> new Delete(name);
+            case GROW -> new Grow(name, (int) in.number());
+            case CONFIGURE -> new Configure(name, read(in));
+            default -> throw new Check.InvariantViolation("Unknown topic command kind " + kind);
+        };
     }
 
     static Map<String, @Nullable String> read(FieldReader in) {

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,6 +59,25 @@ public final class NamespacedTopicStore implements TopicStore {
     @Override
     public CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
         return submit(change, cluster::dryRun);
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> change(
+            TopicChange change, List<List<Integer>> assignment) {
+        return submit(change, qualified -> cluster.change(qualified, assignment));
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> reassign(
+            int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes) {
+        Map<String, List<Integer>> stored = new TreeMap<>();
+        partitions.forEach((name, indexes) -> stored.put(StoredNames.of(namespace, name), indexes));
+        return cluster.reassign(raftGroup, stored, nodes);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> electPreferredLeader(TopicView topic, int partition) {
+        return cluster.electPreferredLeader(topic, partition);
     }
 
     private CompletableFuture<TopicChangeOutcome> submit(

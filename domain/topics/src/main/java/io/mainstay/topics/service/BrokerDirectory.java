@@ -2,8 +2,12 @@ package io.mainstay.topics.service;
 
 import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.placement.GroupConstraints;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -46,5 +50,29 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
 
     boolean isReachable(int node) {
         return node == self || cluster.get().map(joined -> joined.isReachable(node)).orElse(false);
+    }
+
+    /// Whether the operator is removing the node, or moving its replicas away.
+    boolean isEvacuated(int node) {
+        return cluster.get()
+                .map(joined -> joined.members().byNode().get(node))
+                .filter(
+                        member ->
+                                member.isLeaving()
+                                        || member.replicaPreference()
+                                                == ClusterMember.ReplicaPreference.ELSEWHERE)
+                .isPresent();
+    }
+
+    /// Whether this node lacks the listener that the clients of a raft group use at other nodes.
+    boolean lacksListener(GroupConstraints constraints, int group) {
+        Map<Integer, ClusterMember> members =
+                cluster.get().map(ClusterManager::members).orElse(ClusterMembers.NONE).byNode();
+        return members.get(self) instanceof ClusterMember own
+                && !constraints.isServedBy(group, own.listeners().keySet())
+                && members.values().stream()
+                        .map(member -> member.listeners().keySet())
+                        .anyMatch(
+                                names -> !names.isEmpty() && constraints.isServedBy(group, names));
     }
 }

@@ -15,11 +15,13 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Tracks the leaders, replicas and in-sync replicas of the raft groups that host partitions, and
 /// of `meta`.
@@ -152,7 +155,11 @@ final class ReplicaTracker implements ReplicationStatus {
         SortedSet<Integer> nodes = new TreeSet<>();
         if (directory.isShared()) {
             Map<Integer, Boolean> accepts = placement.get().acceptsReplicas();
-            nodes().stream().filter(node -> accepts.getOrDefault(node, true)).forEach(nodes::add);
+            nodes().stream()
+                    .filter(node -> accepts.getOrDefault(node, true) && !brokers.isEvacuated(node))
+                    .forEach(nodes::add);
+        } else if (nodes().size() <= DataGroups.DEFAULT_FACTOR) {
+            nodes.addAll(nodes());
         } else {
             hosted.hosted(GroupKind.DATA).forEach(group -> nodes.addAll(group.status().voters()));
         }
@@ -200,28 +207,65 @@ final class ReplicaTracker implements ReplicationStatus {
         }
         nodes.addAll(intent.replicas());
         nodes.addAll(intent.outgoing());
-        return nodes.stream()
-                .sorted(Comparator.comparing(node -> node != intent.leader()))
-                .toList();
+        nodes.addAll(pendingNodes(intent));
+        Set<Integer> ordered =
+                new LinkedHashSet<>(List.of(placement.get().preferredLeader(intent.id())));
+        ordered.addAll(placement.get().constraints().pinOf(intent.id()));
+        ordered.addAll(nodes);
+        ordered.retainAll(nodes);
+        return List.copyOf(ordered);
+    }
+
+    /// Returns the assigned nodes to which the controller has not begun to move the group.
+    private List<Integer> pendingNodes(DataGroup intent) {
+        List<Integer> pin = placement.get().constraints().pinOf(intent.id());
+        return intent.replicas().containsAll(pin)
+                ? List.of()
+                : pin.stream()
+                        .filter(dataNodes()::contains)
+                        .limit(intent.replicas().size())
+                        .filter(node -> !intent.replicas().contains(node))
+                        .toList();
     }
 
     @Override
     public int preferredLeader(TopicView topic, int partition) {
         DataGroup intent = intentOf(topic, partition);
-        return intent == null ? -1 : intent.leader();
+        return intent == null ? -1 : placement.get().preferredLeader(intent.id());
     }
 
     @Override
     public @Nullable Reassignment reassignment(TopicView topic, int partition) {
         DataGroup intent = intentOf(topic, partition);
-        if (intent == null || !intent.moving()) {
+        if (intent == null) {
             return null;
+        }
+        if (!intent.moving()) {
+            List<Integer> adding = pendingNodes(intent);
+            List<Integer> pin = placement.get().constraints().pinOf(intent.id());
+            return adding.isEmpty()
+                    ? null
+                    : new Reassignment(
+                            adding,
+                            intent.replicas().stream()
+                                    .filter(node -> !pin.contains(node))
+                                    .limit(adding.size())
+                                    .toList());
         }
         GroupState state = stateOf(topic, partition);
         List<Integer> voters = state == null ? intent.hosts() : state.voters();
         return new Reassignment(
                 intent.replicas().stream().filter(node -> !voters.contains(node)).toList(),
                 intent.outgoing());
+    }
+
+    @Override
+    public int replicaCount(TopicView topic, int partition) {
+        DataGroup intent = intentOf(topic, partition);
+        return (intent != null && intent.isAdopted()
+                        ? intent.replicas()
+                        : replicas(topic, partition))
+                .size();
     }
 
     @Override
@@ -235,6 +279,22 @@ final class ReplicaTracker implements ReplicationStatus {
         return directory.isShared()
                 ? placement.get().effectiveFactor(requested)
                 : DataGroups.DEFAULT_FACTOR;
+    }
+
+    /// Names the topics with a partition that this node leads although it has no Kafka listener.
+    List<String> unreachableTopics(TopicsView topics) {
+        Set<Integer> unreachable =
+                hosted.hosted(GroupKind.DATA).stream()
+                        .filter(group -> group.status().role() == RaftGroup.Role.LEADER)
+                        .map(RaftGroup::id)
+                        .filter(id -> brokers.lacksListener(placement.get().constraints(), id))
+                        .collect(Collectors.toSet());
+        return unreachable.isEmpty()
+                ? List.of()
+                : topics.all().stream()
+                        .filter(topic -> !Collections.disjoint(unreachable, topic.raftGroups()))
+                        .map(topic -> "topic " + topic.name())
+                        .toList();
     }
 
     /// Whether every replica of the partition was removed from the cluster, with its records.

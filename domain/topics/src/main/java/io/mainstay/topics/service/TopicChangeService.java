@@ -5,7 +5,10 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.placement.AssignedGroupProvisioner;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Platform;
@@ -16,6 +19,10 @@ import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
+import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
+import io.mainstay.topics.command.TopicMetadataCommand.Pin;
+import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
 import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
@@ -24,8 +31,12 @@ import io.mainstay.topics.state.TopicsMachine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -39,12 +50,17 @@ final class TopicChangeService {
     /// The limit for changes that are waiting to be written to `meta`.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
+    /// Another node may pin a selected raft group first.
+    private static final int ASSIGNMENT_ATTEMPTS = 3;
+
     private final Platform platform;
     private final TopicsMachine topics;
     private final IntSupplier formatLevel;
     private final Function<TopicView, CompletableFuture<Void>> awaitOpen;
     private final ReplicationStatus replicas;
     private final GroupProvisioner provisioner;
+    private final AssignedGroupProvisioner assignedGroups;
+    private final PreferredLeaderElector elector;
     private final CommandWriter<TopicChangeOutcome> changes;
 
     TopicChangeService(
@@ -54,7 +70,11 @@ final class TopicChangeService {
             IntSupplier formatLevel,
             Function<TopicView, CompletableFuture<Void>> awaitOpen,
             ReplicationStatus replicas,
-            GroupProvisioner provisioner) {
+            GroupProvisioner provisioner,
+            AssignedGroupProvisioner assignedGroups,
+            PreferredLeaderElector elector) {
+        this.assignedGroups = assignedGroups;
+        this.elector = elector;
         this.provisioner = provisioner;
         this.platform = platform;
         this.topics = topics;
@@ -137,16 +157,24 @@ final class TopicChangeService {
         }
     }
 
-    CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+    CompletableFuture<TopicChangeOutcome> change(
+            TopicChange change, List<List<Integer>> assignment) {
         TopicChangeOutcome rejected = validate(change);
         if (rejected != null) {
             return CompletableFuture.completedFuture(rejected);
+        }
+        if (change instanceof TopicChange.Grow
+                && !isLegacyCluster()
+                && topics.view().topic(change.name()) instanceof TopicView topic) {
+            return place(change, replicas.factor(topic), assignment, ASSIGNMENT_ATTEMPTS);
         }
         if (!(change instanceof TopicChange.Create create) || isInternal(change)) {
             return propose(withoutFactor(change));
         }
         CompletableFuture<TopicChangeOutcome> created =
-                isLegacyCluster() ? propose(withoutFactor(create)) : provisionAndCreate(create);
+                isLegacyCluster()
+                        ? propose(withoutFactor(create))
+                        : provisionAndCreate(create, assignment);
         return created.thenApply(
                 outcome -> {
                     if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)) {
@@ -157,27 +185,127 @@ final class TopicChangeService {
                 });
     }
 
-    private CompletableFuture<TopicChangeOutcome> provisionAndCreate(TopicChange.Create create) {
+    private CompletableFuture<TopicChangeOutcome> provisionAndCreate(
+            TopicChange.Create create, List<List<Integer>> assignment) {
         return provisioner
                 .ensureGroups(create.replicationFactor())
                 .handle(
                         (factor, failure) ->
                                 failure == null
-                                        ? propose(create.withFactor(factor))
-                                        : unavailable(failure))
+                                        ? place(
+                                                create.withFactor(factor),
+                                                factor,
+                                                assignment,
+                                                ASSIGNMENT_ATTEMPTS)
+                                        : notProvisioned(failure))
                 .thenCompose(outcome -> outcome);
     }
 
-    private static CompletableFuture<TopicChangeOutcome> unavailable(Throwable failure) {
+    private CompletableFuture<TopicChangeOutcome> place(
+            TopicChange change, int factor, List<List<Integer>> assignment, int attempts) {
+        if (assignment.isEmpty()) {
+            return propose(change);
+        }
+        int limit = DataGroups.MAX_GROUPS_PER_NODE * replicas.nodes().size();
+        if (Set.copyOf(assignment).size() > limit) {
+            return CompletableFuture.completedFuture(
+                    new TopicChangeOutcome.Rejected(
+                            TopicChangeOutcome.Reason.BAD_ASSIGNMENT,
+                            "The cluster allows at most %d different replica assignments"
+                                    .formatted(limit)));
+        }
+        Map<List<Integer>, CompletableFuture<Pin>> byNodes = new HashMap<>();
+        Function<List<Integer>, CompletableFuture<Pin>> provide =
+                nodes ->
+                        assignedGroups
+                                .ensureGroupOn(factor, nodes)
+                                .thenApply(group -> new Pin(group, nodes));
+        List<CompletableFuture<Pin>> pins =
+                assignment.stream().map(nodes -> byNodes.computeIfAbsent(nodes, provide)).toList();
+        return CompletableFuture.allOf(pins.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> pins.stream().map(CompletableFuture::join).toList())
+                .handle(
+                        (provided, failure) ->
+                                failure == null
+                                        ? proposeAssigned(change, factor, provided, attempts)
+                                        : notProvisioned(failure))
+                .thenCompose(outcome -> outcome);
+    }
+
+    private CompletableFuture<TopicChangeOutcome> proposeAssigned(
+            TopicChange change, int factor, List<Pin> pins, int attempts) {
+        return propose(change, new AssignedChange(newId(), TopicRules.canonical(change), pins))
+                .thenCompose(
+                        outcome ->
+                                switch (outcome) {
+                                    case TopicChangeOutcome.Done _ ->
+                                            awaitLeaders(pins).thenApply(_ -> outcome);
+                                    case TopicChangeOutcome.Rejected rejected
+                                            when attempts > 1
+                                                    && rejected.reason()
+                                                            == TopicChangeOutcome.Reason
+                                                                    .UNAVAILABLE ->
+                                            place(
+                                                    change,
+                                                    factor,
+                                                    pins.stream().map(Pin::nodes).toList(),
+                                                    attempts - 1);
+                                    default -> CompletableFuture.completedFuture(outcome);
+                                });
+    }
+
+    /// A raft group that is used again may still have to move.
+    private CompletableFuture<Void> awaitLeaders(List<Pin> pins) {
+        return CompletableFuture.allOf(
+                pins.stream()
+                        .map(Pin::group)
+                        .distinct()
+                        .map(elector::elect)
+                        .toArray(CompletableFuture[]::new));
+    }
+
+    /// See [io.mainstay.topics.api.TopicStore#reassign].
+    CompletableFuture<TopicChangeOutcome> reassign(
+            int group, Map<String, List<Integer>> partitions, List<Integer> nodes) {
+        List<PartitionName> names = new ArrayList<>();
+        partitions.forEach(
+                (topic, indexes) ->
+                        indexes.forEach(index -> names.add(new PartitionName(topic, index))));
+        CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
+        if (isLegacyCluster()) {
+            TopicView topic = topics.view().topic(names.getFirst().topic());
+            result.complete(
+                    topic != null
+                                    && replicas.replicas(topic, names.getFirst().index())
+                                            .containsAll(nodes)
+                            ? new TopicChangeOutcome.Done(topic)
+                            : new TopicChangeOutcome.Rejected(
+                                    TopicChangeOutcome.Reason.BAD_ASSIGNMENT,
+                                    "Partitions cannot move until the upgrade is completed with 'mainstay cluster finalize'"));
+        } else {
+            write(new Reassign(new Pin(group, nodes), names), true, result::complete);
+        }
+        return result;
+    }
+
+    private static CompletableFuture<TopicChangeOutcome> notProvisioned(Throwable failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
         return CompletableFuture.completedFuture(
                 new TopicChangeOutcome.Rejected(
-                        TopicChangeOutcome.Reason.UNAVAILABLE, String.valueOf(cause.getMessage())));
+                        cause instanceof IllegalStateException
+                                ? TopicChangeOutcome.Reason.BAD_ASSIGNMENT
+                                : TopicChangeOutcome.Reason.UNAVAILABLE,
+                        String.valueOf(cause.getMessage())));
     }
 
     private CompletableFuture<TopicChangeOutcome> propose(TopicChange change) {
+        return propose(change, command(change));
+    }
+
+    private CompletableFuture<TopicChangeOutcome> propose(
+            TopicChange change, TopicMetadataCommand command) {
         CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
-        TopicMetadataCommand command = command(change);
+
         write(
                 command,
                 change instanceof TopicChange.Delete,

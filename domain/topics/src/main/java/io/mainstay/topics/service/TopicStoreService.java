@@ -2,7 +2,9 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
@@ -76,6 +78,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final Function<String, SortedMap<Integer, String>> remoteEndpoints;
     private final ReplicaTracker replicas;
     private final TopicChangeService changes;
+    private final PreferredLeaderElector elector;
     private final Map<Integer, PartitionRaftGroup> groups;
     private final PartitionGroupLookup lookup;
     private final PartitionWatchers watches = new PartitionWatchers();
@@ -103,7 +106,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
             ReplicaTracker replicas,
-            GroupProvisioner provisioner) {
+            GroupProvisioner provisioner,
+            AssignedGroupProvisioner assignedGroups,
+            PreferredLeaderElector elector) {
+        this.elector = elector;
         this.replicas = replicas;
         this.remoteEndpoints = remoteEndpoints;
         this.platform = platform;
@@ -139,7 +145,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         formatLevel,
                         topic -> offsets.awaitOpen(topic, reconciler.open(topic)),
                         replicas,
-                        provisioner);
+                        provisioner,
+                        assignedGroups,
+                        elector);
         for (int i = 1; i <= READERS; i++) {
             workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
@@ -248,7 +256,24 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
-        return changes.change(change);
+        return change(change, List.of());
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> change(
+            TopicChange change, List<List<Integer>> assignment) {
+        return changes.change(change, assignment);
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> reassign(
+            int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes) {
+        return changes.reassign(raftGroup, partitions, nodes);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> electPreferredLeader(TopicView topic, int partition) {
+        return elector.elect(topic.raftGroups().get(partition));
     }
 
     /// Must be called before the first [#append].

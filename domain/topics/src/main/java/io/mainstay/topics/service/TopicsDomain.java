@@ -12,8 +12,10 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -74,6 +76,7 @@ public final class TopicsDomain implements Domain {
                 new TopicsMachine(
                         () -> context.placement().applied().queues(),
                         context.dataGroups()::applied);
+        context.dataGroups().setConstraints(topics::constraints);
         this.data =
                 TopicServices.create(
                         group ->
@@ -119,6 +122,21 @@ public final class TopicsDomain implements Domain {
                         context.dataGroups()::view,
                         context.services().find(PeerRpc.class).orElse(null));
         replicas.serve();
+        context.services()
+                .get(HealthChecks.class)
+                .addNodeCheck(
+                        "partitions-unreachable",
+                        "It leads partitions but has no Kafka listener",
+                        "Enable the Kafka listener on that node, or start or assign a replica on a node that has one.",
+                        () -> replicas.unreachableTopics(topics.view()));
+        PreferredLeaderElector elector =
+                new PreferredLeaderElector(
+                        hosted,
+                        context.services().get(GroupDirectory.class),
+                        context.dataGroups()::view,
+                        context.services().get(PeerRpc.class),
+                        context.platform().clock());
+        runtime.every(ServiceRuntime.TICK, elector::tick);
         TopicStoreService topicStore =
                 new TopicStoreService(
                         context.platform(),
@@ -130,9 +148,12 @@ public final class TopicsDomain implements Domain {
                         brokers::remoteEndpoints,
                         replicas,
                         factor ->
+                                context.services().get(GroupProvisioner.class).ensureGroups(factor),
+                        (factor, nodes) ->
                                 context.services()
-                                        .get(GroupProvisioner.class)
-                                        .ensureGroups(factor));
+                                        .get(AssignedGroupProvisioner.class)
+                                        .ensureGroupOn(factor, nodes),
+                        elector);
         service = topicStore;
         if (!topicStore.start(STARTUP_TIMEOUT)) {
             throw new IOException(

@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
@@ -23,14 +24,21 @@ import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
 import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
+import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
+import io.mainstay.topics.command.TopicMetadataCommand.Pin;
+import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
 import io.mainstay.topics.command.TopicMetadataCommandCodec;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// Stores the topic metadata in `meta`: the topics, their settings, and the raft group that hosts
@@ -49,10 +58,18 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     /// Adds the legacy flag and the arrival marks to each topic. Since format level 5.
     private static final int SNAPSHOT_VERSION = 2;
 
+    /// The clients of this protocol connect to a partition's leader.
+    private static final String LISTENER = "kafka";
+
     private final Supplier<SlotMap> slots;
     private final Supplier<DataGroups> placement;
     private final TreeMap<String, TopicView> topics = new TreeMap<>();
     private final List<Consumer<TopicsView>> listeners = new CopyOnWriteArrayList<>();
+    private final PinTable pins = new PinTable();
+
+    /// Null after a change.
+    private @Nullable GroupConstraints constraints;
+
     private int created;
     private boolean changed;
     private volatile TopicsView view = TopicsView.NONE;
@@ -71,6 +88,20 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     /// Returns the topics as of the last published command. Any thread.
     public TopicsView view() {
         return view;
+    }
+
+    /// Returns what the partitions require of their raft groups, as of the command being applied.
+    public GroupConstraints constraints() {
+        if (constraints == null) {
+            Map<Integer, String> listeners = new HashMap<>();
+            topics.values()
+                    .forEach(
+                            topic ->
+                                    topic.raftGroups()
+                                            .forEach(group -> listeners.put(group, LISTENER)));
+            constraints = new GroupConstraints(pins.nodesByGroup(), listeners);
+        }
+        return constraints;
     }
 
     /// Returns the outcome that a command would have now, without applying it. Any thread.
@@ -102,22 +133,91 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             long offset, long timeMs, TopicMetadataCommand command) {
         TopicChangeOutcome outcome =
                 switch (command) {
-                    case Change(UUID id, TopicChange change) -> change(id, change, false);
-                    case LegacyChange(UUID id, TopicChange change) -> change(id, change, true);
+                    case Change(UUID id, TopicChange change) ->
+                            change(id, change, false, List.of());
+                    case LegacyChange(UUID id, TopicChange change) ->
+                            change(id, change, true, List.of());
+                    case AssignedChange assigned -> changeAssigned(assigned);
+                    case Reassign reassign -> reassign(reassign);
                     case MarkArrivals marks -> markArrivals(marks);
                 };
         changed |= outcome instanceof Done;
+        if (!(command instanceof MarkArrivals)) {
+            constraints = null;
+        }
         return Applied.of(outcome);
     }
 
-    private TopicChangeOutcome change(UUID id, TopicChange change, boolean legacy) {
+    private TopicChangeOutcome changeAssigned(AssignedChange command) {
+        List<Pin> added = command.partitions();
+        Map<Integer, Pin> byGroup = new HashMap<>();
+        for (Pin pin : added) {
+            DataGroup group = placement.get().find(pin.group());
+            if (group == null
+                    || !group.isActive()
+                    || pins.conflicts(pin, List.of())
+                    || !byGroup.computeIfAbsent(pin.group(), _ -> pin).equals(pin)) {
+                return new Rejected(
+                        Reason.UNAVAILABLE,
+                        "Raft group %d is no longer free for this replica assignment; retry"
+                                .formatted(pin.group()));
+            }
+        }
+        TopicChange change = command.change();
+        if (!(change instanceof Create || change instanceof Grow)) {
+            return wrongAssignment();
+        }
+        TopicChangeOutcome outcome = change(command.id(), change, false, added);
+        if (outcome instanceof Done(TopicView topic)) {
+            int index = topic.partitions() - added.size();
+            for (Pin pin : added) {
+                pins.put(pin, List.of(new PartitionName(topic.storedName(), index++)));
+            }
+        }
+        return outcome;
+    }
+
+    private static Rejected wrongAssignment() {
+        return new Rejected(
+                Reason.BAD_ASSIGNMENT,
+                "The replica assignment does not match the topic's partitions");
+    }
+
+    private TopicChangeOutcome reassign(Reassign command) {
+        Pin pin = command.pin();
+        TopicView topic = null;
+        for (PartitionName partition : command.partitions()) {
+            topic = topics.get(partition.topic());
+            if (topic == null
+                    || !topic.hasPartition(partition.index())
+                    || topic.raftGroups().get(partition.index()) != pin.group()) {
+                return notFound(partition.topic());
+            }
+        }
+        if (topic == null) {
+            return wrongAssignment();
+        }
+        if (pins.conflicts(pin, command.partitions())) {
+            return new Rejected(
+                    Reason.BAD_ASSIGNMENT,
+                    "The partition moves with raft group %d, which has other partitions that are assigned to nodes %s; reassign them all to the same nodes in one request"
+                            .formatted(pin.group(), constraints().pinOf(pin.group())));
+        }
+        pins.put(pin, command.partitions());
+        return new Done(topic);
+    }
+
+    /// @param assigned the raft groups of the new partitions; empty to choose them
+    private TopicChangeOutcome change(
+            UUID id, TopicChange change, boolean legacy, List<Pin> assigned) {
         return switch (change) {
-            case Create create -> create(id, create, legacy);
+            case Create create -> create(id, create, legacy, assigned);
             case Delete(String name) -> {
                 TopicView topic = topics.remove(name);
+                pins.release(name);
                 yield topic == null ? notFound(name) : new Done(topic);
             }
-            case Grow(String name, int partitions) -> grow(name, partitions, legacy);
+            case Grow(String name, int partitions) -> grow(name, partitions, legacy, assigned);
             case Configure configure -> configure(configure, legacy);
         };
     }
@@ -145,7 +245,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + QualifiedName.nameOf(name) + "'");
     }
 
-    private TopicChangeOutcome create(UUID id, Create request, boolean legacy) {
+    private TopicChangeOutcome create(UUID id, Create request, boolean legacy, List<Pin> assigned) {
         if (topics.containsKey(request.name())) {
             return new Rejected(
                     Reason.EXISTS,
@@ -153,7 +253,10 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         }
         int factor = request.replicationFactor();
         List<Integer> groups =
-                assignRaftGroups(request.name(), factor, List.of(), request.partitions());
+                assignRaftGroups(request.name(), factor, List.of(), request.partitions(), assigned);
+        if (!assigned.isEmpty() && groups.size() != request.partitions()) {
+            return wrongAssignment();
+        }
         if (groups.size() < request.partitions()) {
             return noGroups(factor);
         }
@@ -170,7 +273,10 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     private List<Integer> assignRaftGroups(
-            String topic, int factor, List<Integer> before, int partitions) {
+            String topic, int factor, List<Integer> before, int partitions, List<Pin> assigned) {
+        if (!assigned.isEmpty()) {
+            return Stream.concat(before.stream(), assigned.stream().map(Pin::group)).toList();
+        }
         return factor == 0
                 ? PartitionPlacer.bySlot(slots.get(), topic, before, partitions)
                 : PartitionPlacer.byLoad(
@@ -187,7 +293,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    private TopicChangeOutcome grow(String name, int partitions, boolean legacy) {
+    private TopicChangeOutcome grow(
+            String name, int partitions, boolean legacy, List<Pin> assigned) {
         TopicView topic = topics.get(name);
         if (topic == null) {
             return notFound(name);
@@ -203,7 +310,11 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         ? null
                         : placement.get().find(topic.raftGroups().getFirst());
         int factor = first == null || (legacy && topic.legacy()) ? 0 : first.factor();
-        List<Integer> groups = assignRaftGroups(name, factor, topic.raftGroups(), partitions);
+        List<Integer> groups =
+                assignRaftGroups(name, factor, topic.raftGroups(), partitions, assigned);
+        if (!assigned.isEmpty() && groups.size() != partitions) {
+            return wrongAssignment();
+        }
         if (groups.size() < partitions) {
             return noGroups(factor);
         }
@@ -283,6 +394,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                 TopicMetadataCommandCodec.writeMarks(topic.arrivalMarks(), out);
             }
         }
+        pins.write(out);
         return out.finish();
     }
 
@@ -321,6 +433,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                             legacy,
                             marks));
         }
+        pins.restore(in);
+        constraints = null;
         changed = true;
     }
 
@@ -331,8 +445,9 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
 
     @Override
     public int writtenVersion() {
-        return topics.values().stream()
-                        .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
+        return pins.isEmpty()
+                        && topics.values().stream()
+                                .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
                 ? LEGACY_SNAPSHOT
                 : SNAPSHOT_VERSION;
     }

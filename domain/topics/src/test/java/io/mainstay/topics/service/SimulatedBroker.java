@@ -12,6 +12,7 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
@@ -96,7 +97,10 @@ final class SimulatedBroker {
                         data.partitions(),
                         others::remoteEndpoints,
                         new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT, null),
-                        _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR));
+                        _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR),
+                        (_, _) -> CompletableFuture.completedFuture(1),
+                        new PreferredLeaderElector(
+                                host.groups(), directory, () -> PLACEMENT, rpc, platform.clock()));
         try {
             // Its tasks run as later events, so there is nothing to wait for.
             topicStore.start(Duration.ZERO);

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
+import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
+import io.mainstay.topics.command.TopicMetadataCommand.Pin;
+import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
 import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +38,10 @@ class PartitionPlacerTest {
             new TopicsMachine(() -> new SlotMap(3), PartitionPlacerTest::placement);
 
     private TopicChangeOutcome apply(TopicChange change) {
-        var command = new TopicMetadataCommand.Change(new UUID(1, change.hashCode()), change);
+        return apply(new TopicMetadataCommand.Change(new UUID(1, change.hashCode()), change));
+    }
+
+    private TopicChangeOutcome apply(TopicMetadataCommand command) {
         return machine.apply(
                         0,
                         0,
@@ -87,5 +95,34 @@ class PartitionPlacerTest {
         apply(new TopicChange.Delete("t"));
         machine.publish(0);
         assertThat(machine.view().isDeleted(added)).isTrue();
+    }
+
+    @Test
+    void pinSurvivesASnapshotAndChangesOnlyWithAllItsPartitions() {
+        Pin pin = new Pin(4, List.of(3, 1, 2));
+        Pin other = new Pin(4, List.of(1, 2, 3));
+        UUID id = new UUID(1, 1);
+        apply(
+                new AssignedChange(
+                        id, new TopicChange.Create("t", 2, Map.of(), 3), List.of(pin, pin)));
+        machine.snapshot(bytes -> machine.restore(machine.writtenVersion(), bytes));
+        List<PartitionName> both = List.of(new PartitionName("t", 0), new PartitionName("t", 1));
+        assertThat(
+                        List.of(
+                                apply(
+                                        new AssignedChange(
+                                                id, new TopicChange.Grow("t", 3), List.of(other))),
+                                apply(
+                                        new AssignedChange(
+                                                id,
+                                                new TopicChange.Grow("t", 3),
+                                                List.of(pin, pin))),
+                                apply(new Reassign(other, both.subList(0, 1)))))
+                .hasOnlyElementsOfType(TopicChangeOutcome.Rejected.class);
+        assertThat(machine.constraints().pinOf(4)).isEqualTo(pin.nodes());
+        apply(new Reassign(other, both));
+        assertThat(machine.constraints().pinOf(4)).isEqualTo(other.nodes());
+        apply(new TopicChange.Delete("t"));
+        assertThat(machine.constraints()).isEqualTo(GroupConstraints.NONE);
     }
 }

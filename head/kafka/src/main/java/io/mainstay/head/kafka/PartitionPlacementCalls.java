@@ -7,6 +7,7 @@ import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
@@ -33,12 +34,18 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
-/// Handles DescribeLogDirs, ElectLeaders and partition reassignments. The cluster places replicas
-/// and elects leaders automatically, so requested changes are rejected with an explanation.
+/// Handles DescribeLogDirs, ElectLeaders and partition reassignments. Both kinds of change apply to
+/// the whole raft group of a partition.
 record PartitionPlacementCalls(TopicStore logs, Disk disk) {
 
     private static final long UNKNOWN = -1;
@@ -84,10 +91,11 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         }
         boolean preferred = request.electionType() == ElectionType.PREFERRED.value;
         ElectLeadersResponseData response = new ElectLeadersResponseData();
+        List<CompletableFuture<?>> pending = new ArrayList<>();
         if (request.topicPartitions() == null) {
             for (TopicView topic : logs.topics().all()) {
                 ReplicaElectionResult result =
-                        electionResults(topic.name(), indexesOf(topic), preferred);
+                        electionResults(topic.name(), indexesOf(topic), preferred, pending);
                 result.partitionResult()
                         .removeIf(each -> each.errorCode() == Errors.ELECTION_NOT_NEEDED.code());
                 if (!result.partitionResult().isEmpty()) {
@@ -97,10 +105,12 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         } else {
             for (TopicPartitions topic : request.topicPartitions()) {
                 response.replicaElectionResults()
-                        .add(electionResults(topic.topic(), topic.partitions(), preferred));
+                        .add(
+                                electionResults(
+                                        topic.topic(), topic.partitions(), preferred, pending));
             }
         }
-        call.respond(response);
+        TopicCalls.whenAll(pending, () -> call.respond(response));
     }
 
     private static List<Integer> indexesOf(TopicView topic) {
@@ -108,17 +118,23 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
     }
 
     private ReplicaElectionResult electionResults(
-            String name, List<Integer> partitions, boolean preferred) {
+            String name,
+            List<Integer> partitions,
+            boolean preferred,
+            List<CompletableFuture<?>> pending) {
         ReplicaElectionResult results = new ReplicaElectionResult().setTopic(name);
         TopicView topic = logs.topics().topic(name);
         for (int partition : partitions) {
-            results.partitionResult().add(electionResult(topic, partition, preferred));
+            results.partitionResult().add(electionResult(topic, partition, preferred, pending));
         }
         return results;
     }
 
     private PartitionResult electionResult(
-            @Nullable TopicView topic, int partition, boolean preferred) {
+            @Nullable TopicView topic,
+            int partition,
+            boolean preferred,
+            List<CompletableFuture<?>> pending) {
         PartitionResult result = new PartitionResult().setPartitionId(partition);
         if (topic == null || !topic.hasPartition(partition)) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
@@ -134,15 +150,25 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                     .setErrorMessage(
                             "Partition has no leader; its replicas elect one automatically once a majority of their nodes is up");
         }
-        boolean isNeeded = preferred && prefersOtherLeader(topic, partition, leader.node());
-        return result.setErrorCode((isNeeded ? failure : Errors.ELECTION_NOT_NEEDED).code())
-                .setErrorMessage(
-                        "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
-    }
-
-    private boolean prefersOtherLeader(TopicView topic, int partition, int node) {
-        int preferred = logs.replication().preferredLeader(topic, partition);
-        return preferred >= 0 && preferred != node;
+        int wanted = logs.replication().preferredLeader(topic, partition);
+        if (!preferred || wanted < 0 || wanted == leader.node()) {
+            return result.setErrorCode(Errors.ELECTION_NOT_NEEDED.code())
+                    .setErrorMessage(
+                            "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
+        }
+        result.setErrorMessage(null);
+        pending.add(
+                logs.electPreferredLeader(topic, partition)
+                        .thenAccept(
+                                isElected -> {
+                                    if (!isElected) {
+                                        result.setErrorCode(failure.code())
+                                                .setErrorMessage(
+                                                        "The preferred leader, node %d, is down, lagging or drained, or has no Kafka listener"
+                                                                .formatted(wanted));
+                                    }
+                                }));
+        return result;
     }
 
     /// Reports the partitions whose raft groups the cluster is moving.
@@ -187,52 +213,95 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         }
     }
 
+    /// The partitions of one raft group that a request assigns to the same nodes.
+    private record Target(int raftGroup, List<Integer> nodes) {}
+
+    private record Reassigned(String topic, ReassignablePartitionResponse result) {}
+
     void alterReassignments(KafkaCall call) {
-        AlterPartitionReassignmentsResponseData response =
-                new AlterPartitionReassignmentsResponseData();
-        for (ReassignableTopic topic :
-                call.data(AlterPartitionReassignmentsRequestData.class).topics()) {
+        var request = call.data(AlterPartitionReassignmentsRequestData.class);
+        var response =
+                new AlterPartitionReassignmentsResponseData()
+                        .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
+        Map<Target, List<Reassigned>> byTarget = new LinkedHashMap<>();
+        for (ReassignableTopic topic : request.topics()) {
             ReassignableTopicResponse topicResult =
                     new ReassignableTopicResponse().setName(topic.name());
             response.responses().add(topicResult);
-            TopicView view = logs.topics().topic(topic.name());
-            topic.partitions()
-                    .forEach(
-                            partition ->
-                                    topicResult
-                                            .partitions()
-                                            .add(reassignmentResult(view, partition)));
+            for (ReassignablePartition partition : topic.partitions()) {
+                var result =
+                        new ReassignablePartitionResponse()
+                                .setPartitionIndex(partition.partitionIndex());
+                topicResult.partitions().add(result);
+                try {
+                    byTarget.computeIfAbsent(
+                                    targetOf(topic.name(), partition), _ -> new ArrayList<>())
+                            .add(new Reassigned(topic.name(), result));
+                } catch (ApiException invalid) {
+                    result.setErrorCode(Errors.forException(invalid).code())
+                            .setErrorMessage(invalid.getMessage());
+                }
+            }
         }
-        call.respond(response);
+        List<CompletableFuture<?>> pending = new ArrayList<>();
+        byTarget.forEach((target, partitions) -> pending.add(reassign(target, partitions)));
+        TopicCalls.whenAll(pending, () -> call.respond(response));
     }
 
-    private ReassignablePartitionResponse reassignmentResult(
-            @Nullable TopicView topic, ReassignablePartition requested) {
-        ReassignablePartitionResponse result =
-                new ReassignablePartitionResponse().setPartitionIndex(requested.partitionIndex());
-        if (topic == null || !topic.hasPartition(requested.partitionIndex())) {
-            return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                    .setErrorMessage("Partition does not exist");
+    private CompletableFuture<?> reassign(Target target, List<Reassigned> partitions) {
+        Map<String, List<Integer>> byTopic = new TreeMap<>();
+        for (Reassigned each : partitions) {
+            byTopic.computeIfAbsent(each.topic, _ -> new ArrayList<>())
+                    .add(each.result.partitionIndex());
         }
-        if (logs.replication().reassignment(topic, requested.partitionIndex()) != null) {
-            return result.setErrorCode(Errors.REASSIGNMENT_IN_PROGRESS.code())
-                    .setErrorMessage(
-                            "The cluster is moving the partition with its raft group, which a Kafka client cannot change or cancel; see 'mainstay cluster status'");
+        BiConsumer<Errors, @Nullable String> onError =
+                (error, message) ->
+                        partitions.forEach(
+                                each ->
+                                        each.result
+                                                .setErrorCode(error.code())
+                                                .setErrorMessage(message));
+        return logs.reassign(target.raftGroup, byTopic, target.nodes)
+                .thenAccept(outcome -> TopicCalls.report(outcome, _ -> {}, onError));
+    }
+
+    private Target targetOf(String name, ReassignablePartition requested) {
+        TopicView topic = logs.topics().topic(name);
+        int partition = requested.partitionIndex();
+        if (topic == null || !topic.hasPartition(partition)) {
+            throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("Partition does not exist");
         }
-        if (requested.replicas() == null) {
-            return result.setErrorCode(Errors.NO_REASSIGNMENT_IN_PROGRESS.code())
-                    .setErrorMessage("No reassignment is in progress");
+        List<Integer> nodes =
+                requested.replicas() == null
+                        ? nodesBeforeMove(topic, partition)
+                        : requested.replicas();
+        Set<Integer> allowed = logs.replication().dataNodes();
+        if (!allowed.containsAll(nodes) || Set.copyOf(nodes).size() != nodes.size()) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
+                    "Replicas %s must be distinct and among the nodes %s; use 'mainstay cluster replace' to move a node's replicas to a new node"
+                            .formatted(nodes, allowed));
         }
-        List<Integer> replicas = logs.replication().replicas(topic, requested.partitionIndex());
-        return replicas.size() == requested.replicas().size()
-                        && new HashSet<>(replicas).equals(new HashSet<>(requested.replicas()))
-                        && !replicas.isEmpty()
-                        && !prefersOtherLeader(
-                                topic, requested.partitionIndex(), requested.replicas().getFirst())
-                ? result
-                : result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
-                        .setErrorMessage(
-                                "The partition is hosted on nodes %s, with the preferred leader first, and moves only with its raft group; use 'mainstay cluster replace' to move a node's replicas to another node"
-                                        .formatted(replicas));
+        int count = logs.replication().replicaCount(topic, partition);
+        if (nodes.size() != count) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
+                    "A reassignment cannot change the replication factor: the partition has %d replica(s), not %d"
+                            .formatted(count, nodes.size()));
+        }
+        return new Target(topic.raftGroups().get(partition), nodes);
+    }
+
+    /// A cancellation assigns the partition to the nodes that it had.
+    private List<Integer> nodesBeforeMove(TopicView topic, int partition) {
+        ReplicationStatus.Reassignment move = logs.replication().reassignment(topic, partition);
+        if (move == null) {
+            throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception("No reassignment is in progress");
+        }
+        if (move.adding().size() != move.removing().size()) {
+            throw Errors.REASSIGNMENT_IN_PROGRESS.exception(
+                    "The move cannot be cancelled: it is a repair, or a new replica is already a voter");
+        }
+        return logs.replication().replicas(topic, partition).stream()
+                .filter(node -> !move.adding().contains(node))
+                .toList();
     }
 }

@@ -10,6 +10,7 @@ import io.mainstay.topics.api.TopicView;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +53,6 @@ import java.util.function.Supplier;
 /// Creates and deletes topics, and adds partitions. Requests are validated in Kafka's order.
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
-/// The cluster chooses a partition's nodes, so an assignment is accepted only if it has no choice.
 record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
 
     private static final int FIRST_DELETE_VERSION_WITH_IDS = 6;
@@ -73,6 +74,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                             () ->
                                     apply(
                                             toCreateChange(requireSingle(sameTopic)),
+                                            assignmentOf(sameTopic.getFirst()),
                                             request.validateOnly()),
                             topic -> describe(topic, sameTopic.getFirst(), result),
                             (error, message) ->
@@ -138,14 +140,25 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                         "The replica assignment lacks partition " + i);
             }
         }
-        checkAssignments(
-                topic.assignments().stream().map(CreatableReplicaAssignment::brokerIds).toList(),
-                logs.replication().effectiveFactor(requestedFactor(topic)));
+        checkAssignments(assignmentOf(topic));
         return partitions;
     }
 
-    private void checkAssignments(List<List<Integer>> assignments, int factor) {
-        Set<Integer> nodes = logs.replication().nodes();
+    private static List<List<Integer>> assignmentOf(CreatableTopic topic) {
+        return topic.assignments().stream()
+                .sorted(Comparator.comparingInt(CreatableReplicaAssignment::partitionIndex))
+                .map(CreatableReplicaAssignment::brokerIds)
+                .toList();
+    }
+
+    private static List<List<Integer>> assignmentOf(CreatePartitionsTopic topic) {
+        return topic.assignments() == null
+                ? List.of()
+                : topic.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList();
+    }
+
+    private void checkAssignments(List<List<Integer>> assignments) {
+        Set<Integer> nodes = logs.replication().dataNodes();
         for (List<Integer> replicas : assignments) {
             if (replicas.isEmpty()
                     || replicas.size() != assignments.getFirst().size()
@@ -155,12 +168,6 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                         "Each partition needs the same number of distinct replicas among the nodes "
                                 + nodes);
             }
-        }
-        Set<Integer> hosts = factor < nodes.size() ? logs.replication().dataNodes() : nodes;
-        if (factor < hosts.size() || !assignments.stream().allMatch(hosts::containsAll)) {
-            throw new InvalidReplicaAssignmentException(
-                    "A replica assignment is not supported: the cluster chooses %d of the nodes %s for each partition; omit it"
-                            .formatted(Math.min(factor, hosts.size()), hosts));
         }
     }
 
@@ -240,6 +247,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                             () ->
                                     apply(
                                             toGrowChange(requireSingle(sameTopic)),
+                                            assignmentOf(sameTopic.getFirst()),
                                             request.validateOnly()),
                             _ -> {},
                             (error, message) ->
@@ -254,18 +262,26 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
         }
         requireNotInternal(existing.name());
-        if (topic.assignments() != null && topic.count() > existing.partitions()) {
+        if (topic.assignments() != null && topic.count() <= existing.partitions()) {
+            throw new InvalidPartitionsException(
+                    "Topic '%s' already has %d partitions"
+                            .formatted(topic.name(), existing.partitions()));
+        }
+        if (topic.assignments() != null) {
             int added = topic.count() - existing.partitions();
             if (topic.assignments().size() != added) {
                 throw new InvalidReplicaAssignmentException(
                         "%d partition(s) are added, but %d are assigned"
                                 .formatted(added, topic.assignments().size()));
             }
-            checkAssignments(
-                    topic.assignments().stream()
-                            .map(CreatePartitionsAssignment::brokerIds)
-                            .toList(),
-                    logs.replication().factor(existing));
+            checkAssignments(assignmentOf(topic));
+            int assigned = topic.assignments().getFirst().brokerIds().size();
+            int factor = logs.replication().factor(existing);
+            if (assigned > factor) {
+                throw new InvalidReplicaAssignmentException(
+                        "%d replicas are assigned, but the topic's replication factor is %d"
+                                .formatted(assigned, factor));
+            }
         }
         return new TopicChange.Grow(topic.name(), topic.count());
     }
@@ -292,8 +308,9 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         return sameTopic.getFirst();
     }
 
-    private CompletableFuture<TopicChangeOutcome> apply(TopicChange change, boolean validateOnly) {
-        return validateOnly ? logs.dryRun(change) : logs.change(change);
+    private CompletableFuture<TopicChangeOutcome> apply(
+            TopicChange change, List<List<Integer>> assignment, boolean validateOnly) {
+        return validateOnly ? logs.dryRun(change) : logs.change(change, assignment);
     }
 
     /// Starts a change, which may throw if it is invalid, and reports its outcome.
@@ -309,7 +326,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         }
     }
 
-    private static void report(
+    static void report(
             TopicChangeOutcome outcome,
             Consumer<TopicView> onDone,
             BiConsumer<Errors, @Nullable String> onError) {
@@ -322,7 +339,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         }
     }
 
-    private static void whenAll(List<CompletableFuture<?>> all, Runnable then) {
+    static void whenAll(List<CompletableFuture<?>> all, Runnable then) {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenRun(then);
     }
 
@@ -333,6 +350,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             case BAD_NAME -> Errors.INVALID_TOPIC_EXCEPTION;
             case BAD_PARTITIONS -> Errors.INVALID_PARTITIONS;
             case BAD_REPLICATION_FACTOR -> Errors.INVALID_REPLICATION_FACTOR;
+            case BAD_ASSIGNMENT -> Errors.INVALID_REPLICA_ASSIGNMENT;
             case BAD_SETTING -> Errors.INVALID_CONFIG;
             case UNAVAILABLE -> Errors.NOT_CONTROLLER;
             case QUOTA_EXCEEDED -> Errors.POLICY_VIOLATION;

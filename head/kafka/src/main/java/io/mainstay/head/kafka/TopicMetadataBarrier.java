@@ -20,7 +20,10 @@ record TopicMetadataBarrier(TopicStore logs) {
                     ApiKeys.METADATA,
                     ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                     ApiKeys.DESCRIBE_CONFIGS,
-                    ApiKeys.CREATE_PARTITIONS);
+                    ApiKeys.CREATE_PARTITIONS,
+                    ApiKeys.ELECT_LEADERS,
+                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                    ApiKeys.LIST_PARTITION_REASSIGNMENTS);
 
     /// Whether the request must [wait][#await].
     boolean delays(KafkaCall call) {

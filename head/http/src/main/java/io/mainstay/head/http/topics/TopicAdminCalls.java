@@ -358,7 +358,8 @@ final class TopicAdminCalls {
         return switch (reason) {
             case EXISTS, QUOTA_EXCEEDED -> 409;
             case NOT_FOUND -> 404;
-            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING, BAD_REPLICATION_FACTOR -> 400;
+            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING, BAD_REPLICATION_FACTOR, BAD_ASSIGNMENT ->
+                    400;
             case UNAVAILABLE -> 503;
         };
     }
