@@ -25,6 +25,7 @@ public final class EmbeddedNode extends TestNode {
         super(settings);
         List<String> all = new ArrayList<>(portSettings());
         all.addAll(smallSegmentsIfNew(home.resolve("data")));
+        all.addAll(threadPoolsUnlessSet(settings));
         all.addAll(settings);
         Map<String, String> flags = new LinkedHashMap<>();
         for (String setting : all) {

@@ -88,6 +88,9 @@ public final class NodeProcess extends TestNode {
         if (all.stream().noneMatch(setting -> setting.startsWith("journal.segment-bytes="))) {
             all.addAll(smallSegmentsIfNew(home.resolve("data")));
         }
+        if (all.stream().anyMatch(setting -> setting.startsWith("cluster."))) {
+            all.addAll(threadPoolsUnlessSet(all));
+        }
         return new NodeProcess(java, flags, JavaProcess.sameClasspath(), home, all);
     }
 

@@ -62,6 +62,14 @@ public abstract class TestNode implements AutoCloseable {
         return Files.exists(data) ? List.of() : List.of("journal.segment-bytes=16MiB");
     }
 
+    /// Returns settings for thread pools, which a small machine would not get by default, unless
+    /// `settings` has its own.
+    protected static List<String> threadPoolsUnlessSet(List<String> settings) {
+        return settings.stream().anyMatch(setting -> setting.startsWith("threads."))
+                ? List.of()
+                : List.of("threads.data-shards=3", "threads.peer-links=2");
+    }
+
     /// Records the ports that the started node has opened.
     ///
     /// @param urlOfListener returns an empty string for a listener that is not open

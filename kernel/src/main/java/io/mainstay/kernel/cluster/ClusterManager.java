@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Platform;
@@ -79,13 +80,14 @@ public final class ClusterManager implements AutoCloseable {
             String name,
             String release,
             boolean peersEnabled,
-            PeerAddressBook addressBook) {
+            PeerThreads threads)
+            throws IOException {
         this.peersEnabled = peersEnabled;
         this.platform = platform;
         this.name = name;
         this.release = release;
-        this.addressBook = addressBook;
-        this.link = new TcpPeerLink(platform.threads());
+        this.addressBook = PeerAddressBook.read(platform.disk());
+        this.link = new TcpPeerLink(platform.threads(), threads);
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
         this.caManager = new CaManager(machine, keys, link.calls(), this::commands, this::runAsync);
         CaRotation.serve(link.calls(), keys);
@@ -101,15 +103,13 @@ public final class ClusterManager implements AutoCloseable {
     /// @param release the user-visible version of this program
     /// @param peersEnabled whether other nodes may be invited
     public static ClusterManager open(
-            Platform platform, String name, String release, boolean peersEnabled)
+            Platform platform,
+            String name,
+            String release,
+            boolean peersEnabled,
+            PeerThreads threads)
             throws IOException {
-        ClusterManager cluster =
-                new ClusterManager(
-                        platform,
-                        name,
-                        release,
-                        peersEnabled,
-                        PeerAddressBook.read(platform.disk()));
+        ClusterManager cluster = new ClusterManager(platform, name, release, peersEnabled, threads);
         cluster.keys.load();
         return cluster;
     }

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// Decides when waiting commands are proposed. The commands of all raft groups of a node are
+/// Decides when waiting commands are proposed. The commands of all raft groups of a shard are
 /// proposed together, and share one write, one sync and one send to each peer. Thread-safe.
 public interface GroupCommit {
 

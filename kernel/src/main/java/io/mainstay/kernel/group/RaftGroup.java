@@ -52,6 +52,15 @@ public interface RaftGroup {
     /// @param afterIteration runs a task on the calling thread, after its current iteration
     default void enableInlineCommit(Executor afterIteration) {}
 
+    /// Runs a short task on the calling thread while the group's apply thread is paused between two
+    /// iterations. Only the apply thread of `meta` may call this, which rules out deadlocks.
+    default void runWithApplyPaused(Runnable task) {
+        task.run();
+    }
+
+    /// Fails unless the caller may use the state that the group's apply thread owns.
+    default void checkApplyThread() {}
+
     /// Returns this node's group commit, for callers that batch commands before proposing them.
     default GroupCommit groupCommit() {
         return GroupCommit.IMMEDIATE;

@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.HostedGroups;
 import io.mainstay.kernel.group.engine.QuorumAdmin;
 import io.mainstay.kernel.group.engine.RaftScheduler;
+import io.mainstay.kernel.group.engine.RaftSchedulerPool;
 import io.mainstay.kernel.group.engine.ReplicaChanger;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.transport.PeerLink;
@@ -33,10 +34,8 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
-/// Opens, runs and administers all raft groups of this node, which share one journal. One driver
-/// thread runs their engines, one thread syncs the journal, one applies entries, and one
-/// preallocates segments (see [RaftScheduler]). A
-/// [io.mainstay.kernel.group.payload.PayloadRelocator] keeps the journal short.
+/// Opens, runs and administers all raft groups of this node, which share one journal. A
+/// [RaftSchedulerPool] has their threads.
 public final class RaftGroups implements AutoCloseable {
 
     /// Interval at which [#awaitReady] checks whether startup can still succeed.
@@ -46,10 +45,14 @@ public final class RaftGroups implements AutoCloseable {
     public static final Duration DEFAULT_COMMIT_DELAY = CommitLinger.DEFAULT_MAX_DELAY;
 
     private final Platform platform;
+    public final RaftSchedulerPool schedulers;
+
+    /// The scheduler of the control shard.
     public final RaftScheduler scheduler;
+
     private final GroupWiring wiring;
 
-    private final HostedGroups hosted = new HostedGroups();
+    private final HostedGroups hosted;
     private final QuorumAdmin quorums;
     private final NodeIdentity identity;
     private final List<Integer> removedGroupIds;
@@ -71,17 +74,14 @@ public final class RaftGroups implements AutoCloseable {
         NodeIdentity stored = NodeIdentity.load(platform, config);
         this.platform = platform;
         this.wiring = wiring;
-        this.scheduler =
-                new RaftScheduler(
-                        config,
-                        platform,
-                        journal,
-                        wiring,
-                        hosted.all(),
-                        () -> notReady.countDown());
-        this.quorums = new QuorumAdmin(hosted, scheduler, platform.clock());
+        this.hosted = new HostedGroups(wiring.shards());
+        this.schedulers =
+                new RaftSchedulerPool(
+                        config, platform, journal, wiring, hosted, () -> notReady.countDown());
+        this.scheduler = schedulers.all().getFirst();
+        this.quorums = new QuorumAdmin(hosted, schedulers, platform.clock());
         GroupLoader.Result loaded =
-                new GroupLoader(config, platform, journal, wiring, scheduler, hosted, stored)
+                new GroupLoader(config, platform, journal, wiring, schedulers, hosted, stored)
                         .load(machines, migration);
         this.identity = loaded.identity();
         this.removedGroupIds = loaded.removedGroupIds();
@@ -167,22 +167,22 @@ public final class RaftGroups implements AutoCloseable {
         return hosted.all().stream().map(GroupRunner::engine).toList();
     }
 
-    void runOnDriver(Runnable task) {
-        scheduler.runOnDriver(task);
+    void runOnDriver(int group, Runnable task) {
+        schedulers.of(group).runOnDriver(task);
     }
 
     /// Sets how long a command may linger while many clients write, so that commands share a sync.
     ///
     /// @param maxDelay zero disables lingering
     public void setCommitDelay(Duration maxDelay) {
-        scheduler.commitLinger.setMaxDelay(maxDelay);
+        schedulers.all().forEach(each -> each.commitLinger.setMaxDelay(maxDelay));
     }
 
     /// Starts the threads.
     public void start() {
         Check.that(!started, "the raft groups are already started");
         started = true;
-        scheduler.start();
+        schedulers.start();
     }
 
     public RaftLatencies latencies() {
@@ -191,7 +191,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Returns the payload bytes that this process has relocated to free old journal segments.
     public long relocatedBytes() {
-        return scheduler.relocator().relocated();
+        return schedulers.all().stream().mapToLong(each -> each.relocator().relocated()).sum();
     }
 
     /// Pins every file that a restart at this moment would need, until the result is closed. The
@@ -200,7 +200,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @throws IOException if a replica change is in progress
     public Closeable pinFiles() throws IOException {
-        return scheduler.pinFiles();
+        return schedulers.pinFiles();
     }
 
     /// Whether this node is the only voter of all its groups. Otherwise acknowledged writes may not
@@ -311,9 +311,9 @@ public final class RaftGroups implements AutoCloseable {
         return wiring.timeoutFactor;
     }
 
-    /// Runs a short task on the driver thread, to measure how long frames wait for it.
+    /// Runs a short task once all drivers have run, to measure how long frames wait for the slowest.
     public void probeDriver(Runnable task) {
-        scheduler.runForOneGroup(task);
+        schedulers.runAfterAllDrivers(task);
     }
 
     /// Sets a group's disk state, which determines how it rejects writes that free no space when
@@ -505,10 +505,10 @@ public final class RaftGroups implements AutoCloseable {
     public void close() {
         hosted.all().forEach(runner -> runner.group().onStopping());
         if (started) {
-            scheduler.stop();
+            schedulers.stop();
         }
         changer.close();
-        scheduler.commitLinger.close();
+        schedulers.all().forEach(each -> each.commitLinger.close());
         hosted.all().forEach(runner -> runner.rebuilder().close());
         hosted.all().forEach(runner -> runner.applier().close());
         hosted.all().forEach(runner -> runner.group().close());

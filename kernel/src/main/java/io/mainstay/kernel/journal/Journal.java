@@ -10,15 +10,16 @@ import java.nio.ByteBuffer;
 /// The write-ahead log of a node: the log entries, votes and truncations of all its raft groups, in
 /// the order in which they happened.
 ///
-/// A *position* is a byte index into the concatenation of all segments; it only grows. One thread,
-/// the raft driver, appends. Another calls [#sync()] concurrently. Any thread may read.
+/// A *position* is a byte index into the concatenation of all segments; it only grows. Any driver
+/// may append, but the records of a group come from one thread at a time. One thread at a time
+/// calls [#sync()], concurrently with appends. Any thread may read.
 ///
 /// [SegmentedJournal] describes the layout, the durability rules, and how corruption is
 /// distinguished from a torn tail.
 public interface Journal extends AutoCloseable {
 
     /// Appends one record and returns its end position. The record is durable once [#synced()]
-    /// reaches that position. The payload is consumed before return. Driver thread only.
+    /// reaches that position. The payload is consumed before return.
     ///
     /// @throws JournalFullException if the record would use the disk reserve and `fromReserve` is
     ///     false; nothing was written
@@ -34,6 +35,9 @@ public interface Journal extends AutoCloseable {
 
     /// Returns the end position of the last appended record.
     long end();
+
+    /// Returns the end position of a group's last record, or 0 if it has none.
+    long endOf(int group);
 
     /// Returns the position below which everything is durable.
     long synced();
@@ -54,7 +58,6 @@ public interface Journal extends AutoCloseable {
     void preallocate();
 
     /// Writes all appended records to the operating system, so that the next [#sync()] covers them.
-    /// Driver thread only.
     void flush();
 
     /// Reads the whole payload of the record that ends at `recordEnd` (the result of [#append])
@@ -86,7 +89,7 @@ public interface Journal extends AutoCloseable {
     ///     message gives file, position and range
     void replay(ReplayHandler replay) throws IOException;
 
-    /// Returns the position at which a replay of `group` alone must start. Driver thread only.
+    /// Returns the position at which a replay of `group` alone must start.
     long firstNeededPosition(int group);
 
     /// Calls `replay` for each record of `group` in order, from the segment that contains `from` up
@@ -106,7 +109,6 @@ public interface Journal extends AutoCloseable {
     void replay(long to, ReplayHandler replay) throws IOException;
 
     /// Suspends or resumes the recycling of released segments, for as long as they are being read.
-    /// Driver thread only.
     void retainSegments(boolean retain);
 
     /// Writes the clean-stop mark, syncs and closes.

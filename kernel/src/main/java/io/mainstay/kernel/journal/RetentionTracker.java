@@ -2,13 +2,14 @@ package io.mainstay.kernel.journal;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Tracks the journal positions that each raft group still needs, which decide when a segment may
-/// be recycled. Confined to the thread that appends.
+/// be recycled. Guarded by the journal's lock, except for [#lastEnd].
 final class RetentionTracker {
 
     private final Map<Integer, Long> firstNeededByGroup = new HashMap<>();
-    private final Map<Integer, Long> lastEndByGroup = new HashMap<>();
+    private final Map<Integer, Long> lastEndByGroup = new ConcurrentHashMap<>();
 
     /// Called before a group's record is written, and for each replayed one.
     void onRecordStart(int group, long position) {
@@ -39,5 +40,9 @@ final class RetentionTracker {
             keep = needsNothing ? keep : Math.min(keep, group.getValue());
         }
         return keep;
+    }
+
+    long lastEnd(int group) {
+        return lastEndByGroup.getOrDefault(group, 0L);
     }
 }

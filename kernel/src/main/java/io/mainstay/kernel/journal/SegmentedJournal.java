@@ -39,6 +39,8 @@ import java.util.function.Predicate;
 /// Appended records are staged and written once per flush. After a failed write or sync, the
 /// journal rejects writes until the process restarts: the kernel may have dropped the dirty pages,
 /// so a successful retry proves nothing. The next startup rewrites them.
+///
+/// This object's lock guards the append side. Syncs and reads do not take it.
 public final class SegmentedJournal implements Journal {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedJournal.class);
@@ -178,7 +180,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public long firstNeededPosition(int group) {
+    public synchronized long firstNeededPosition(int group) {
         return retention.firstNeededPosition(group, end);
     }
 
@@ -214,7 +216,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public long append(
+    public synchronized long append(
             RecordType type,
             int group,
             long baseOffset,
@@ -382,7 +384,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public void flush() {
+    public synchronized void flush() {
         if (stagedAt == end && !commitBlockOpen) {
             return;
         }
@@ -458,7 +460,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public void release(int released, long position) {
+    public synchronized void release(int released, long position) {
         if (failed) {
             return;
         }
@@ -473,7 +475,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public void retainSegments(boolean keep) {
+    public synchronized void retainSegments(boolean keep) {
         retained = keep;
     }
 
@@ -487,6 +489,11 @@ public final class SegmentedJournal implements Journal {
     @Override
     public long end() {
         return end;
+    }
+
+    @Override
+    public long endOf(int group) {
+        return retention.lastEnd(group);
     }
 
     @Override

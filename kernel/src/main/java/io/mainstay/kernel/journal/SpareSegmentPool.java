@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// small.
 ///
 /// [#onJournalGrowth] runs on the sync thread. [#preallocate] fills a spare one step at a time, on
-/// any thread. Everything else is confined to the driver thread.
+/// any thread. Everything else runs under the journal's lock.
 final class SpareSegmentPool {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpareSegmentPool.class);

@@ -111,8 +111,8 @@ final class CallLane implements PeerCalls, LaneHandler {
         nodeCalls.put(id, new PendingCall(response, timeoutTask, kind));
         if (link.isSelf(node)) {
             dispatch(node, id, (byte) kind.number(), request, frame -> onResponse(node, frame));
-        } else if (!link.send(
-                lane, node, new CallFrame(id, (byte) kind.number(), request).encode())) {
+        } else if (!link.sendCall(
+                lane, kind, node, new CallFrame(id, (byte) kind.number(), request).encode())) {
             nodeCalls.remove(id);
             timeoutTask.cancel(false);
             fail(response, Reason.UNREACHABLE, "%s is unreachable", link.displayName(node));
@@ -144,7 +144,17 @@ final class CallLane implements PeerCalls, LaneHandler {
 
     @Override
     public void onResponse(int node, ByteBuffer frame) {
-        onResponse(node, CallFrame.decode(frame));
+        CallFrame response = CallFrame.decode(frame);
+        runOnLoop(() -> onResponse(node, response));
+    }
+
+    /// Keeps the order of the events of one connection, which may have another event loop.
+    private void runOnLoop(Runnable task) {
+        if (loop.inEventLoop()) {
+            task.run();
+        } else if (!loop.isShuttingDown()) {
+            loop.execute(task);
+        }
     }
 
     private void onResponse(int node, CallFrame frame) {
@@ -167,6 +177,10 @@ final class CallLane implements PeerCalls, LaneHandler {
 
     @Override
     public void onDisconnected(int node) {
+        runOnLoop(() -> failPendingCalls(node));
+    }
+
+    private void failPendingCalls(int node) {
         Map<Long, PendingCall> nodeCalls = pendingCalls.remove(node);
         if (nodeCalls != null) {
             for (PendingCall call : List.copyOf(nodeCalls.values())) {
@@ -183,12 +197,9 @@ final class CallLane implements PeerCalls, LaneHandler {
     @Override
     public void onRequest(int node, ByteBuffer request, Channel replyTo) {
         CallFrame call = CallFrame.decode(request);
-        dispatch(
-                node,
-                call.id(),
-                call.code(),
-                call.body(),
-                frame -> replyTo.writeAndFlush(frame.encode(), replyTo.voidPromise()));
+        Consumer<CallFrame> reply =
+                frame -> replyTo.writeAndFlush(frame.encode(), replyTo.voidPromise());
+        runOnLoop(() -> dispatch(node, call.id(), call.code(), call.body(), reply));
     }
 
     private void dispatch(
@@ -207,11 +218,7 @@ final class CallLane implements PeerCalls, LaneHandler {
                 .whenComplete(
                         (response, rejection) -> {
                             CallFrame frame = responseFrame(id, response, rejection);
-                            if (loop.inEventLoop()) {
-                                respond(node, frame, replyTo);
-                            } else if (!loop.isShuttingDown()) {
-                                loop.execute(() -> respond(node, frame, replyTo));
-                            }
+                            runOnLoop(() -> respond(node, frame, replyTo));
                         });
     }
 

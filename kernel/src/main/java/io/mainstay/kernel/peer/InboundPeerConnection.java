@@ -83,7 +83,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         hello = caller;
         PeerFraming.raiseFrameLimit(
                 context.pipeline(),
-                lane == PeerLane.JOIN ? JoinClient.MAX_REQUEST_BYTES : limits.frameBytes());
+                lane.equals(PeerLane.JOIN) ? JoinClient.MAX_REQUEST_BYTES : limits.frameBytes());
         link.onHelloAccepted(lane, caller.from(), context.channel());
     }
 

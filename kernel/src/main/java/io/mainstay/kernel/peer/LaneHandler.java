@@ -5,8 +5,10 @@ import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
 
 /// Handles the frames of one [PeerLane] (a class of traffic between nodes, with its own connection)
-/// on this node. Confined to the event loop.
+/// on this node. Called on the event loop of the connection.
 interface LaneHandler {
+    /// Called when an inbound connection has completed its handshake.
+    default void onAccepted(PeerLane lane, int node, Channel channel) {}
 
     /// Handles a request from `node`.
     ///

@@ -26,6 +26,8 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -65,12 +67,20 @@ final class OutboundPeerConnection {
     private boolean failureLogged;
     private int attempts;
 
+    /// For an [extra lane][PeerLane#isExtra], the connection that shows whether the peer supports it.
+    private @Nullable OutboundPeerConnection primary;
+
+    private final List<OutboundPeerConnection> extraLanes = new ArrayList<>();
+
+    /// Whether this lane makes no attempts until `primary` has connected again.
+    private boolean suspended;
+
     /// Whether failures are expected, because the peer has never been connected and the grace
     /// period has not elapsed.
     private boolean starting = true;
 
     /// @param reads the raft message versions that the peer reads
-    private record Established(Channel channel, MessageVersions reads) {}
+    private record Established(Channel channel, MessageVersions reads, int linkVersion) {}
 
     /// @param hello creates the hello that this node sends to the peer
     /// @param address a host name in it is resolved again before each attempt
@@ -129,6 +139,25 @@ final class OutboundPeerConnection {
         return true;
     }
 
+    /// Lets a lane connect only while this connection [allows it][#hasExtraLanes]. Call before
+    /// either has started.
+    void addExtraLane(OutboundPeerConnection extra) {
+        extra.primary = this;
+        extraLanes.add(extra);
+    }
+
+    /// Whether the peer is connected and supports the extra lanes. Callable on any thread.
+    boolean hasExtraLanes() {
+        Established current = established;
+        return current != null && current.linkVersion >= PeerHello.EXTRA_LANES_VERSION;
+    }
+
+    private void resume() {
+        if (suspended) {
+            connect();
+        }
+    }
+
     /// Starts connecting. Callable on any thread.
     void start() {
         loop.execute(this::connect);
@@ -143,7 +172,8 @@ final class OutboundPeerConnection {
     }
 
     private void connect() {
-        if (closed) {
+        suspended = primary != null && !primary.hasExtraLanes();
+        if (closed || suspended) {
             return;
         }
         if (!address.isUnresolved()) {
@@ -230,7 +260,7 @@ final class OutboundPeerConnection {
             failureLogged = true;
             String hostAndPort = address.getHostString() + ":" + address.getPort();
             Level level = starting ? Level.INFO : Level.WARN;
-            LOG.atLevel(lane == PeerLane.RAFT ? level : Level.DEBUG)
+            LOG.atLevel(lane.equals(PeerLane.RAFT) ? level : Level.DEBUG)
                     .log(format.formatted(name.get(), hostAndPort, reason));
         }
     }
@@ -240,7 +270,8 @@ final class OutboundPeerConnection {
             channel.close();
             return;
         }
-        established = new Established(channel, response.reads());
+        established = new Established(channel, response.reads(), response.newest());
+        extraLanes.forEach(extra -> extra.loop.execute(extra::resume));
         endStartupGrace();
         LOG.debug("Connected to {} on lane {}", name.get(), lane);
         // Reset the backoff only later, so that a peer that closes new connections at once is not

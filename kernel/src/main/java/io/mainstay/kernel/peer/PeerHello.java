@@ -39,7 +39,10 @@ record PeerHello(
     /// The range of link versions that this release supports.
     static final int MIN_VERSION = 1;
 
-    static final int MAX_VERSION = 1;
+    static final int MAX_VERSION = 2;
+
+    /// The link version that added the [extra lanes][PeerLane#isExtra].
+    static final int EXTRA_LANES_VERSION = 2;
 
     /// The id of a node that has not joined yet.
     static final int NO_NODE = 0;
@@ -56,7 +59,7 @@ record PeerHello(
     private static final int MAX_REASON_CHARS = 200;
 
     PeerHello(PeerLane lane, int from, int to, String cluster) {
-        this(MIN_VERSION, MAX_VERSION, lane.code, from, to, cluster, MessageVersions.SUPPORTED);
+        this(MIN_VERSION, MAX_VERSION, lane.code(), from, to, cluster, MessageVersions.SUPPORTED);
     }
 
     ByteBuf encode() {

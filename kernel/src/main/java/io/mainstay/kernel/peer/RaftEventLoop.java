@@ -1,6 +1,7 @@
 package io.mainstay.kernel.peer;
 
 import io.mainstay.kernel.group.transport.IoPoller;
+import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.platform.Threads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ManualIoEventLoop;
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/// The event loop of [PeerLane#RAFT], which shares its thread with the raft driver. The other lanes
-/// use a separate loop, so that a stalled disk delays no call.
+/// The event loop of one shard's raft lanes, which shares its thread with the shard's driver. The
+/// other lanes use separate loops, so that a stalled disk delays no call.
 final class RaftEventLoop implements IoPoller, AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,8 +35,8 @@ final class RaftEventLoop implements IoPoller, AutoCloseable {
     /// and parks instead.
     private volatile boolean used;
 
-    RaftEventLoop(Threads threads) {
-        threads.start("mainstay-driver", this::run);
+    RaftEventLoop(Threads threads, int shard) {
+        threads.start(ShardLayout.threadName("driver", shard), this::run);
     }
 
     /// Returns the event loop for connections. It runs from the first call on.

@@ -5,6 +5,8 @@ import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.group.transport.RaftFrame;
+import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.platform.Threads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -13,8 +15,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -25,16 +25,14 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Connects the nodes of a cluster over TCP. It uses two event loops, one of them for raft traffic
-/// ([RaftEventLoop]). Data is sent in frames ([PeerFraming]), and each side's first frame is a
+/// Connects the nodes of a cluster over TCP. Each [PeerLane] has a connection on one of the
+/// [PeerEventLoops]. Data is sent in frames ([PeerFraming]), and each side's first frame is a
 /// [PeerHello].
 ///
 /// ```
@@ -56,9 +54,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     private final Threads threads;
     private final HostResolver resolver;
     private final PeerLimits limits;
-    private final EventLoopGroup loops;
+    private final PeerThreads counts;
+    private final PeerEventLoops loops;
     private final EventLoop loop;
-    private final RaftEventLoop raftLoop;
     private final ChannelGroup incoming;
     private final RejectedConnectionLog rejectionLog;
     private final RaftLaneHandler raft = new RaftLaneHandler();
@@ -66,9 +64,6 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     private final CallLane files;
     private final CallLane joins;
     private final ThrottledBulkLink bulk;
-
-    /// The inbound connection that carries each node's raft requests.
-    private final Map<Integer, Channel> raftReplyChannels = new ConcurrentHashMap<>();
 
     private volatile Map<Integer, Peer> peers = Map.of();
     private volatile Map<Integer, String> nodeNames = Map.of();
@@ -85,23 +80,29 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         OutboundPeerConnection lane(PeerLane lane) {
             return Check.present(lanes.get(lane), "lane %s", lane);
         }
+
+        /// Does not fall back while the lane reconnects, because calls must stay in order.
+        OutboundPeerConnection queueLane() {
+            OutboundPeerConnection calls = lane(PeerLane.CALLS);
+            return calls.hasExtraLanes() ? lanes.getOrDefault(PeerLane.QUEUES, calls) : calls;
+        }
     }
 
     public TcpPeerLink(Threads threads) {
-        this(threads, HostResolver.SYSTEM, PeerLimits.DEFAULT);
+        this(threads, PeerThreads.MINIMAL);
     }
 
-    TcpPeerLink(Threads threads, HostResolver resolver, PeerLimits limits) {
+    public TcpPeerLink(Threads threads, PeerThreads counts) {
+        this(threads, counts, HostResolver.SYSTEM, PeerLimits.DEFAULT);
+    }
+
+    TcpPeerLink(Threads threads, PeerThreads counts, HostResolver resolver, PeerLimits limits) {
         this.threads = threads;
         this.resolver = resolver;
         this.limits = limits;
-        this.loops =
-                new MultiThreadIoEventLoopGroup(
-                        1,
-                        (Executor) body -> threads.start("mainstay-peer", body),
-                        PeerTransport.ioHandlerFactory());
-        this.loop = loops.next();
-        this.raftLoop = new RaftEventLoop(threads);
+        this.counts = counts;
+        this.loops = new PeerEventLoops(threads, counts);
+        this.loop = loops.calls();
         this.incoming = new DefaultChannelGroup(loop);
         this.rejectionLog = new RejectedConnectionLog(loop);
         this.calls = new CallLane(PeerLane.CALLS, this, loop, limits);
@@ -144,7 +145,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         }
         var bound =
                 PeerTransport.serverBootstrap(limits.idleTimeout())
-                        .group(loops)
+                        .group(loop)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(
@@ -174,7 +175,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     private void accept(Channel channel) {
         if (incoming.size()
-                >= peers.size() * PeerLane.MEMBER_LANES.size() + limits.maxExtraConnections()) {
+                >= peers.size() * PeerLane.MAX_MEMBER_LANES + limits.maxExtraConnections()) {
             channel.close();
             return;
         }
@@ -243,8 +244,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     private Peer newPeer(int id, InetSocketAddress address) {
-        Map<PeerLane, OutboundPeerConnection> lanes = new EnumMap<>(PeerLane.class);
-        for (PeerLane lane : PeerLane.MEMBER_LANES) {
+        Map<PeerLane, OutboundPeerConnection> lanes = new HashMap<>();
+        for (PeerLane lane : PeerLane.memberLanes(counts)) {
             lanes.put(
                     lane,
                     new OutboundPeerConnection(
@@ -253,14 +254,18 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                             () -> displayName(id),
                             address,
                             to -> hello(lane, to),
-                            lane == PeerLane.RAFT ? raftLoop.eventLoop() : loop,
+                            loops.of(lane, id),
                             () -> tls,
                             threads,
                             resolver,
                             limits,
                             laneHandler(lane)));
         }
-        return new Peer(address, lanes);
+        Peer peer = new Peer(address, lanes);
+        lanes.keySet().stream()
+                .filter(PeerLane::isExtra)
+                .forEach(extra -> peer.lane(PeerLane.CALLS).addExtraLane(peer.lane(extra)));
+        return peer;
     }
 
     /// Returns the interface for calling other nodes and serving their calls.
@@ -292,7 +297,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     PeerHello hello(PeerLane lane, int to) {
-        if (lane == PeerLane.JOIN) {
+        if (lane.equals(PeerLane.JOIN)) {
             return new PeerHello(lane, PeerHello.NO_NODE, to, "");
         }
         Self own = Check.present(self, "the link has no node identity yet");
@@ -305,28 +310,34 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     LaneHandler laneHandler(PeerLane lane) {
-        return switch (lane) {
-            case RAFT -> raft;
-            case CALLS -> calls;
+        return switch (lane.kind()) {
+            case RAFT, RAFT_DATA, RAFT_BULK -> raft;
+            case CALLS, QUEUES -> calls;
             case FILES -> files;
             case JOIN -> joins;
         };
     }
 
-    /// Sends a frame and takes ownership of its buffer. Returns false if the node is unreachable.
-    boolean send(PeerLane lane, int node, ByteBuf frame) {
+    /// Sends a call and takes ownership of its buffer. Returns false if the node is unreachable.
+    boolean sendCall(PeerLane lane, CallKind kind, int node, ByteBuf frame) {
         Peer peer = peers.get(node);
         if (peer == null) {
             frame.release();
             return false;
         }
-        return peer.lane(lane).send(frame);
+        return (kind == CallKind.QUEUES ? peer.queueLane() : peer.lane(lane)).send(frame);
     }
 
     @Override
     public boolean sendRequest(int node, ByteBuffer frame) {
-        return frame.remaining() <= limits.frameBytes()
-                && send(PeerLane.RAFT, node, Unpooled.wrappedBuffer(frame));
+        Peer peer = peers.get(node);
+        if (peer == null || frame.remaining() > limits.frameBytes()) {
+            return false;
+        }
+        OutboundPeerConnection own =
+                peer.lane(PeerLane.ofShard(shards().shardOf(RaftFrame.groupOf(frame))));
+        return (own.reads() == null ? peer.lane(PeerLane.RAFT) : own)
+                .send(Unpooled.wrappedBuffer(frame));
     }
 
     @Override
@@ -338,22 +349,20 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// decisions that may be wrong.
     public boolean isConnected(int node) {
         Peer peer = peers.get(node);
-        return isSelf(node) || peer != null && peer.lane(PeerLane.CALLS).reads() != null;
+        return isSelf(node) || peer != null && peer.queueLane().reads() != null;
     }
 
     /// Whether that node is up but rejects this node's connections, as far as is known.
     public boolean isRejectedBy(int node) {
         Peer peer = peers.get(node);
         return peer != null
-                && peer.lanes.values().stream().anyMatch(OutboundPeerConnection::isRejected);
+                && peer.lanes.keySet().stream()
+                        .anyMatch(lane -> !lane.isExtra() && peer.lane(lane).isRejected());
     }
 
     @Override
     public void sendResponse(int node, ByteBuffer frame) {
-        Channel channel = raftReplyChannels.get(node);
-        if (channel != null && channel.isWritable()) {
-            channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise());
-        }
+        raft.sendResponse(node, frame);
     }
 
     @Override
@@ -375,7 +384,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (lane == null) {
             return "the caller requested a lane that the receiving node's release does not support";
         }
-        if (lane == PeerLane.JOIN) {
+        if (lane.equals(PeerLane.JOIN)) {
             return tls == null ? "the receiving node has issued no invitation" : null;
         }
         Self own = self;
@@ -405,42 +414,45 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                         && peerIds.stream().allMatch(known -> known < caller.from()));
     }
 
-    /// Responds to an accepted hello. On the raft lane, the caller's requests get their responses
-    /// on this connection from now on.
+    /// Moves the connection of an accepted hello to its lane's event loop, and responds.
     void onHelloAccepted(PeerLane lane, int node, Channel channel) {
-        if (lane != PeerLane.RAFT) {
-            channel.writeAndFlush(hello(lane, node).encode());
+        EventLoop target = loops.of(lane, node);
+        channel.pipeline().remove(IdleStateHandler.class);
+        if (target.inEventLoop()) {
+            completeHandshake(lane, node, channel);
             return;
         }
         // The caller sends nothing until it has the response, so no data is in flight while the
         // connection moves to another thread.
-        channel.pipeline().remove(IdleStateHandler.class);
         channel.deregister()
                 .addListener(
                         _ ->
-                                raftLoop.eventLoop()
-                                        .register(channel)
-                                        .addListener(_ -> onMovedToRaftLoop(node, channel)));
+                                target.register(channel)
+                                        .addListener(_ -> completeHandshake(lane, node, channel)));
     }
 
-    private void onMovedToRaftLoop(int node, Channel channel) {
+    private void completeHandshake(PeerLane lane, int node, Channel channel) {
         if (channel.isActive()) {
             channel.pipeline().addFirst(idleHandler());
-            channel.writeAndFlush(hello(PeerLane.RAFT, node).encode());
-            raftReplyChannels.put(node, channel);
-            channel.closeFuture().addListener(closed -> raftReplyChannels.remove(node, channel));
+            channel.writeAndFlush(hello(lane, node).encode());
+            laneHandler(lane).onAccepted(lane, node, channel);
         }
     }
 
     @Override
-    public IoPoller ioPoller() {
-        return raftLoop;
+    public IoPoller ioPoller(int shard) {
+        return loops.driver(shard);
+    }
+
+    @Override
+    public ShardLayout shards() {
+        return counts.shards();
     }
 
     /// Closes all connections and stops the event loops. Idempotent.
     @Override
     public synchronized void close() {
-        if (loops.isShuttingDown()) {
+        if (loop.isShuttingDown()) {
             return;
         }
         peers.values().forEach(peer -> peer.lanes.values().forEach(OutboundPeerConnection::close));
@@ -449,7 +461,6 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         }
         // The driver may be blocked on disk I/O, and with it the connections of the raft lane.
         incoming.close().awaitUninterruptibly(limits.idleTimeout().toMillis());
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        raftLoop.close();
+        loops.close();
     }
 }

@@ -11,6 +11,7 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
@@ -67,7 +68,8 @@ class ClusterManagerTest {
         Platform platform = platform(name);
         SegmentedJournal journal =
                 SegmentedJournal.open(new JournalConfig(SEGMENT_BYTES, 0), platform);
-        ClusterManager cluster = ClusterManager.open(platform, name, "0", true);
+        ClusterManager cluster =
+                ClusterManager.open(platform, name, "0", true, PeerThreads.of(2, 2));
         RaftGroupsConfig config =
                 cluster.join(
                         to,

@@ -127,4 +127,9 @@ class ForwardingJournal implements Journal {
     public LatencyHistogram syncLatency() {
         return journal.syncLatency();
     }
+
+    @Override
+    public long endOf(int group) {
+        return journal.endOf(group);
+    }
 }

@@ -236,6 +236,7 @@ public final class KernelSimulation {
         if (member.up) {
             RaftGroups groups = member.groups;
             groups.runOnDriver(
+                    group,
                     () -> {
                         if (groups.find(group) == null) {
                             return;
@@ -265,6 +266,7 @@ public final class KernelSimulation {
                 continue;
             }
             member.groups.runOnDriver(
+                    group,
                     () -> {
                         GroupEngine engine = member.groups.engine(group);
                         if (engine.group().isFenced()) {

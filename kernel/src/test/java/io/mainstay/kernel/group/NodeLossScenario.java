@@ -78,6 +78,7 @@ final class NodeLossScenario {
             return;
         }
         leader.groups.runOnDriver(
+                group,
                 () -> {
                     GroupEngine engine = leader.groups.engine(group);
                     if (!engine.group().isFenced()) {

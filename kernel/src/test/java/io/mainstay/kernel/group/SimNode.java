@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
@@ -18,6 +19,7 @@ import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -40,10 +42,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// One simulated node: the production kernel, with its three threads run as events.
+/// One simulated node: the production kernel, with its threads run as events.
 public final class SimNode {
-
-    private static final long NEVER = Long.MAX_VALUE;
 
     final int id;
     final SimDisk disk = new SimDisk(64L << 20);
@@ -65,10 +65,8 @@ public final class SimNode {
     private final SimScheduler scheduler;
     private final RandomGenerator random;
     private @Nullable Journal journal;
-    private long driverDue = NEVER;
+    private final List<SimShard> shards = new ArrayList<>();
     private boolean syncDue;
-    private boolean applyDue;
-    private boolean idleDue;
     private long stalledUntil;
     private int votesSeen;
     private final long[] rebuildsSeen;
@@ -162,12 +160,9 @@ public final class SimNode {
                         group -> machines(host, plant, group.id()),
                         new Wiring(simulation.network.linkOf(this)));
         up = true;
-        driverDue = NEVER;
         syncDue = false;
-        applyDue = false;
-        idleDue = false;
-        driveAt(scheduler.now());
-        apply(0);
+        shards.clear();
+        groups.schedulers.all().forEach(each -> shards.add(new SimShard(this, each, random)));
         simulation.workload.onNodeStarted(host);
     }
 
@@ -319,49 +314,28 @@ public final class SimNode {
         return groups.engine(group).group();
     }
 
-    /// Schedules the work that the last event may have left for the three threads.
+    /// Schedules the work that the last event may have left for the threads.
     void afterStep() {
         if (!up) {
             return;
         }
-        if (groups.scheduler.driverSignal.consumeSignal()) {
-            driveAt(scheduler.now() + random.nextInt(20_000));
-        }
+        shards.forEach(SimShard::scheduleSignaled);
         if (groups.scheduler.syncSignal.consumeSignal() && !syncDue) {
             syncDue = true;
             syncIn(50_000 + (long) (random.nextDouble() * simulation.mix.syncMs * 1e6));
         }
-        if (groups.scheduler.applySignal.consumeSignal() && !applyDue) {
-            apply(random.nextInt(8) == 0 ? random.nextInt(3_000_000) : random.nextInt(50_000));
-        }
     }
 
-    private void driveAt(long time) {
-        if (time >= driverDue) {
-            return;
-        }
-        driverDue = time;
-        int started = incarnation;
-        scheduler.schedule(
-                time - scheduler.now(),
-                () -> {
-                    if (incarnation == started && driverDue == time) {
-                        driverDue = NEVER;
-                        drive();
-                    }
-                });
-    }
-
-    private void drive() {
+    /// Runs a driver iteration; returns the nanoseconds until the next one.
+    long drive(RaftScheduler shard) {
         long wait =
                 (simulation.nodes == 1 || simulation.mix.driversSync) && random.nextBoolean()
-                        ? groups.scheduler.driveAndSync()
-                        : groups.scheduler.drive();
+                        ? shard.driveAndSync()
+                        : shard.drive();
         simulation.network.flush();
         check();
         cutPowerAfterVote();
-        driveAt(scheduler.now() + Math.max(wait, 1_000));
-        afterStep();
+        return wait;
     }
 
     private void check() {
@@ -441,47 +415,14 @@ public final class SimNode {
                 });
     }
 
-    private void apply(long nanos) {
-        applyDue = true;
-        int started = incarnation;
-        scheduler.schedule(
-                nanos,
-                () -> {
-                    if (incarnation != started) {
-                        return;
-                    }
-                    applyDue = false;
-                    long wait = groups.scheduler.applyIteration();
-                    check();
-                    if (payloadMachines[0] != null && random.nextInt(8) == 0) {
-                        checkPayloads();
-                    }
-                    if (wait < SimScheduler.MS) {
-                        apply(10_000);
-                    } else {
-                        idleApply();
-                    }
-                    afterStep();
-                });
-    }
-
-    /// The apply thread runs once a second even without a wake-up.
-    private void idleApply() {
-        if (idleDue) {
-            return;
+    /// Runs an apply iteration; returns the nanoseconds until the next one.
+    long apply(RaftScheduler shard) {
+        long wait = shard.applyIteration();
+        check();
+        if (payloadMachines[0] != null && random.nextInt(8) == 0) {
+            checkPayloads();
         }
-        idleDue = true;
-        int started = incarnation;
-        scheduler.schedule(
-                1_000 * SimScheduler.MS,
-                () -> {
-                    if (incarnation == started) {
-                        idleDue = false;
-                        if (!applyDue) {
-                            apply(0);
-                        }
-                    }
-                });
+        return wait;
     }
 
     /// The wiring of this node's groups: production components, except for the network and planted
@@ -492,8 +433,21 @@ public final class SimNode {
         private final LargeCommands large =
                 new LargeCommands(simulation.mix.chunkBytes, 30L * simulation.mix.chunkBytes);
 
+        /// Differs between nodes, and after a restart.
+        private final ShardLayout layout = new ShardLayout(1 + random.nextInt(2));
+
         Wiring(PeerLink link) {
             super(link);
+        }
+
+        @Override
+        public ShardLayout shards() {
+            return layout;
+        }
+
+        @Override
+        public int bulkBytes() {
+            return 1_000;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.LogMarker;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
@@ -64,7 +65,7 @@ class TcpClusterTest {
                             new Uuid(77, id),
                             !bootstrappedTogether && id > 1)
                     .write(platform.disk());
-            link = new TcpPeerLink(platform.threads());
+            link = new TcpPeerLink(platform.threads(), PeerThreads.of(id, id));
             address = link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             journal = SegmentedJournal.open(new JournalConfig(4 << 20, 0), platform);
             groups =

@@ -266,7 +266,7 @@ class PeerCallsTest {
         two.calls().serve(CallKind.PROBE, (_, asked) -> CompletableFuture.completedFuture(asked));
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Void> goesOn = new CompletableFuture<>();
-        two.ioPoller()
+        two.ioPoller(0)
                 .runDriver(
                         () -> {
                             hangs.complete(null);

@@ -29,7 +29,7 @@ class RaftEventLoopTest {
         AtomicInteger asked = new AtomicInteger();
         AtomicInteger seen = new AtomicInteger();
         CompletableFuture<Integer> left = new CompletableFuture<>();
-        try (RaftEventLoop loop = new RaftEventLoop(new SystemThreads())) {
+        try (RaftEventLoop loop = new RaftEventLoop(new SystemThreads(), 0)) {
             loop.runDriver(
                     () -> {
                         for (seen.set(asked.get());

@@ -58,7 +58,7 @@ final class RawPeer implements AutoCloseable {
             RawPeer peer = new RawPeer(server.accept());
             try {
                 PeerHello caller = PeerHello.decode(peer.receive());
-                if (caller.lane() == PeerLane.RAFT.code) {
+                if (caller.lane() == PeerLane.RAFT.code()) {
                     PeerHello usual = hello(from, caller.from());
                     PeerHello hello =
                             new PeerHello(

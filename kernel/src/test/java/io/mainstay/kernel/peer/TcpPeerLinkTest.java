@@ -78,7 +78,11 @@ class TcpPeerLinkTest {
     private TcpPeerLink listen(
             int node, int port, RecordingReceiver receiver, HostResolver resolver)
             throws IOException {
-        return listen(node, port, receiver, new TcpPeerLink(threads, resolver, LIMITS));
+        return listen(
+                node,
+                port,
+                receiver,
+                new TcpPeerLink(threads, PeerThreads.MINIMAL, resolver, LIMITS));
     }
 
     private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, TcpPeerLink link)
@@ -375,16 +379,23 @@ class TcpPeerLinkTest {
         PeerLimits patient =
                 new PeerLimits(1 << 20, 2 << 20, 1 << 10, 10, 4, LONG, LONG, LONG, LONG, LONG);
         TcpPeerLink two =
-                listen(2, 0, receiver, new TcpPeerLink(threads, HostResolver.SYSTEM, patient));
+                listen(
+                        2,
+                        0,
+                        receiver,
+                        new TcpPeerLink(
+                                threads, PeerThreads.MINIMAL, HostResolver.SYSTEM, patient));
         two.connect(Map.of(1, loopback(1)));
         List<RawPeer> kept = new ArrayList<>();
-        for (int i = 0; i < PeerLane.MEMBER_LANES.size() + patient.maxExtraConnections(); i++) {
+        for (int i = 0; i < PeerLane.MAX_MEMBER_LANES + patient.maxExtraConnections(); i++) {
             RawPeer caller = callTwo(two);
             kept.add(caller);
             caller.send(RawPeer.hello(1, 2).encode());
             caller.send(Unpooled.wrappedBuffer(new byte[4]));
             int expected = i + 1;
-            await().atMost(LONG).until(() -> receiver.frames.size() == expected);
+            await().pollInterval(Duration.ofMillis(2))
+                    .atMost(LONG)
+                    .until(() -> receiver.frames.size() == expected);
         }
         try (RawPeer oneTooMany = callTwo(two)) {
             oneTooMany.awaitClose();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /// Creates the [Platform] of a running node.
 public final class RealPlatform {
@@ -18,8 +19,17 @@ public final class RealPlatform {
         long seed = ByteBuffer.wrap(Secrets.bytes(Long.BYTES)).getLong();
         return new Platform(
                 new SystemClock(),
-                new SplittableRandom(seed),
+                threadSafe(new SplittableRandom(seed)),
                 new FileDisk(dataDirectory),
                 new SystemThreads());
+    }
+
+    /// Without the lock, two threads could draw the same id.
+    private static RandomGenerator threadSafe(SplittableRandom random) {
+        return () -> {
+            synchronized (random) {
+                return random.nextLong();
+            }
+        };
     }
 }

@@ -10,6 +10,8 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.transport.ShardLayout;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.server.modules.ServerModules;
 
 import org.jspecify.annotations.Nullable;
@@ -256,6 +258,22 @@ public final class SettingsCatalog {
                         0,
                         10_000,
                         "Group commit delay: under many concurrent changes, from one client or several, each may wait this long to share a sync; one or two at a time never wait. 0: no delay, which uses more CPU."));
+        to.add(
+                Setting.number(
+                        "threads.data-shards",
+                        "0",
+                        "shards",
+                        0,
+                        ShardLayout.MAX_DATA_SHARDS,
+                        "Number of shards that run the raft groups of queues, topics and transactions; each has a raft driver thread and an apply thread. 0: one per four cores, at most 8."));
+        to.add(
+                Setting.number(
+                        "threads.peer-links",
+                        "0",
+                        "threads",
+                        0,
+                        PeerThreads.MAX_LINK_THREADS,
+                        "Number of threads that encrypt and transfer bulk data between nodes. 0: one per four cores, at most 8."));
     }
 
     private static void addHeadSettings(ServerModules modules, List<Setting> to) {

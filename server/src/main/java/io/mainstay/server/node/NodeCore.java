@@ -30,6 +30,7 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupsMachine;
@@ -152,7 +153,10 @@ public record NodeCore(
                         platform,
                         config.values().isExplicitlySet("node.id") ? config.nodeId() : "",
                         VersionCommand.version(),
-                        config.values().isOn("peer.enabled"));
+                        config.values().isOn("peer.enabled"),
+                        PeerThreads.of(
+                                config.values().intValue("threads.data-shards"),
+                                config.values().intValue("threads.peer-links")));
         parts.add(cluster);
         cluster.setZone(config.values().text("cluster.zone"));
         cluster.link()

@@ -165,7 +165,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         consumerTimeoutMs,
                         tracer,
                         this::topology,
-                        topologyNotifier,
                         hosted,
                         router,
                         topics,

@@ -37,7 +37,6 @@ record NodeDispatcherContext(
         long consumerTimeoutMs,
         @Nullable MessageSpanFactory tracer,
         Supplier<Topology> topology,
-        TopologyChangeNotifier topologyNotifier,
         HostedQueueGroups hosted,
         QueueGroupRouter router,
         TopicStreamService topics,
@@ -101,7 +100,7 @@ record NodeDispatcherContext(
 
     @Override
     public Collection<QueueView> queuesOf(int group) {
-        return topologyNotifier.queuesOf(group);
+        return QueueDiffTracker.queuesInGroup(topologyView(), group);
     }
 
     @Override

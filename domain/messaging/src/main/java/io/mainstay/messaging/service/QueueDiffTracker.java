@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// Computes which queues each new topology view adds, changes or deletes, for the dispatchers that
 /// deliver their messages. Includes delay queues, which hold the messages of delayed exchanges.
-/// Confined to the apply thread.
+/// Confined to the apply thread of `meta`.
 public final class QueueDiffTracker {
 
     private final Map<String, VhostView> vhosts = new HashMap<>();
@@ -100,9 +100,9 @@ public final class QueueDiffTracker {
     }
 
     /// Returns the queues that are stored in the raft group.
-    public Collection<QueueView> queuesInGroup(int group) {
+    public static Collection<QueueView> queuesInGroup(TopologyView view, int group) {
         List<QueueView> found = new ArrayList<>();
-        for (VhostView vhost : vhosts.values()) {
+        for (VhostView vhost : view.vhosts()) {
             for (QueueView queue : queuesOf(vhost)) {
                 if (queue.group() == group) {
                     found.add(queue);

@@ -1,30 +1,25 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.LeaderQueueRegistry;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 /// Notifies this node's dispatchers, client connections and counters of each new topology view.
-/// Confined to the apply thread, unless a method says otherwise.
+/// Confined to the apply thread of `meta`, unless a method says otherwise.
 final class TopologyChangeNotifier implements TopologyMachine.Watcher {
 
     private final HostedQueueGroups hosted;
     private final ClientConnectionTracker clients;
     private final TrafficCounters traffic;
     private final QueueDiffTracker queueTracker = new QueueDiffTracker();
-
-    /// Holds the diffs of one view between the two watcher callbacks.
-    private Map<Integer, QueueDiffTracker.QueueDiff> diffs = Map.of();
 
     private volatile long revision = -1;
     private volatile @Nullable ClusterWideTopology clusterTopology;
@@ -47,11 +42,6 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
         return revision;
     }
 
-    /// Returns the queues of a raft group.
-    Collection<QueueView> queuesOf(int group) {
-        return queueTracker.queuesInGroup(group);
-    }
-
     /// Also reports visible revisions to the other nodes from now on. May be called from any
     /// thread.
     void setClusterTopology(ClusterWideTopology target) {
@@ -60,16 +50,42 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
     }
 
     /// Opens new queues before they become visible, so that every publish follows the queue's
-    /// opening entry in the log.
+    /// opening entry in the log. The apply threads of the affected groups are paused meanwhile, so a
+    /// dispatcher never sees a view that disagrees with its queues.
     @Override
-    public void beforeVisible(TopologyView next) {
+    public void aroundPublish(TopologyView next, Runnable publish) {
         long created = queueTracker.createdCount();
         long deleted = queueTracker.deletedCount();
-        diffs = queueTracker.update(next);
+        Map<Integer, QueueDiffTracker.QueueDiff> diffs = queueTracker.update(next);
         traffic.add(TrafficCounters.Counter.QUEUES_CREATED, queueTracker.createdCount() - created);
         traffic.add(TrafficCounters.Counter.QUEUES_DELETED, queueTracker.deletedCount() - deleted);
-        forEachHostedGroup(
-                (dispatcher, diff) -> dispatcher.queues().onQueuesDeclared(diff.changed()));
+        publishPaused(diffs.entrySet().iterator(), publish);
+        revision = next.revision();
+        ClusterWideTopology target = clusterTopology;
+        if (target != null) {
+            target.onVisibleLocally(next.revision());
+        }
+    }
+
+    private void publishPaused(
+            Iterator<Map.Entry<Integer, QueueDiffTracker.QueueDiff>> diffs, Runnable publish) {
+        while (diffs.hasNext()) {
+            var entry = diffs.next();
+            HostedQueueGroup affected = hosted.find(entry.getKey());
+            if (affected != null) {
+                LeaderQueueRegistry queues = affected.dispatcher().queues();
+                QueueDiffTracker.QueueDiff diff = entry.getValue();
+                affected.group()
+                        .runWithApplyPaused(
+                                () -> {
+                                    queues.onQueuesDeclared(diff.changed());
+                                    publishPaused(diffs, publish);
+                                    queues.onTopologyChanged(diff.changed(), diff.deletedIds());
+                                });
+                return;
+            }
+        }
+        publish.run();
     }
 
     @Override
@@ -79,26 +95,6 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
                 (vhost, exchange) -> {
                     VhostView current = now.vhost(vhost);
                     return current != null && current.exchange(exchange) != null;
-                });
-        forEachHostedGroup(
-                (dispatcher, diff) ->
-                        dispatcher.queues().onTopologyChanged(diff.changed(), diff.deletedIds()));
-        diffs = Map.of();
-        revision = now.revision();
-        ClusterWideTopology target = clusterTopology;
-        if (target != null) {
-            target.onVisibleLocally(now.revision());
-        }
-    }
-
-    private void forEachHostedGroup(
-            BiConsumer<QueueDispatcher, QueueDiffTracker.QueueDiff> action) {
-        diffs.forEach(
-                (group, diff) -> {
-                    HostedQueueGroup hostedGroup = hosted.find(group);
-                    if (hostedGroup != null) {
-                        action.accept(hostedGroup.dispatcher(), diff);
-                    }
                 });
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 /// ```
 /// leadership gained → linearizable read of `meta` → dispatcher notified → messages accepted
 /// ```
-/// Confined to the apply thread, unless a method says otherwise.
+/// Confined to the group's apply thread, unless a method says otherwise.
 final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCommandLog {
 
     private static final int NOT_LEADER_TERM = -1;
@@ -49,7 +49,9 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
 
     private void readTopology() {
         int readTerm = term;
-        meta.awaitReadable(() -> onTopologyRead(readTerm), reason -> retryRead = true);
+        meta.awaitReadable(
+                () -> group.execute(() -> onTopologyRead(readTerm), () -> {}),
+                reason -> retryRead = true);
     }
 
     private void onTopologyRead(int readTerm) {

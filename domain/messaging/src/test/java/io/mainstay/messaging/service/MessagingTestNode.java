@@ -13,6 +13,7 @@ import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.QueueView;
@@ -69,7 +70,7 @@ final class MessagingTestNode implements AutoCloseable {
         SlotMap slots = new SlotMap(1);
         machine = new TopologyMachine(() -> slots);
         clock = platform.clock();
-        link = new TcpPeerLink(platform.threads());
+        link = new TcpPeerLink(platform.threads(), PeerThreads.of(3, 2));
         address = link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         journal = SegmentedJournal.open(new JournalConfig(16 << 20, 0), platform);
         messaging = new MessagingService(platform, Duration.ZERO);

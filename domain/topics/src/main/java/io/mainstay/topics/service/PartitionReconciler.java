@@ -74,7 +74,11 @@ final class PartitionReconciler {
             // the topic is unusable without it.
             group.proposeFreeing(
                     command,
-                    outcome -> needsReconcile |= !(outcome instanceof AppendOutcome.Stored));
+                    outcome -> {
+                        if (!(outcome instanceof AppendOutcome.Stored)) {
+                            requestReconcile();
+                        }
+                    });
         }
     }
 

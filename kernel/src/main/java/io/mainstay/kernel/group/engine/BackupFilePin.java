@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -18,22 +19,19 @@ import java.util.concurrent.atomic.AtomicReference;
 final class BackupFilePin {
 
     private final Journal journal;
-    private final WorkSignal driverSignal;
-    private final WorkSignal applySignal;
+    private final List<RaftScheduler> schedulers;
 
     /// The activity that has exclusive use of the files, or null.
     private final AtomicReference<@Nullable String> owner = new AtomicReference<>();
 
-    /// Set between two iterations of the apply thread.
     private volatile boolean pinned;
 
     /// The number of backups. Guarded by this object.
     private int pins;
 
-    BackupFilePin(Journal journal, WorkSignal driverSignal, WorkSignal applySignal) {
+    BackupFilePin(Journal journal, List<RaftScheduler> schedulers) {
         this.journal = journal;
-        this.driverSignal = driverSignal;
-        this.applySignal = applySignal;
+        this.schedulers = schedulers;
     }
 
     boolean isPinned() {
@@ -61,8 +59,9 @@ final class BackupFilePin {
     synchronized Closeable pin() throws IOException {
         if (pins == 0) {
             acquire("a backup of this node");
-            applySignal.runExclusively(() -> pinned = true);
-            driverSignal.runExclusively(() -> journal.retainSegments(true));
+            // Also waits for every iteration that has seen the old value.
+            schedulers.forEach(each -> each.applySignal.runExclusively(() -> pinned = true));
+            journal.retainSegments(true);
         }
         pins++;
         AtomicBoolean open = new AtomicBoolean(true);
@@ -75,7 +74,7 @@ final class BackupFilePin {
 
     private synchronized void unpin() {
         if (--pins == 0) {
-            driverSignal.runExclusively(() -> journal.retainSegments(false));
+            journal.retainSegments(false);
             pinned = false;
             release();
         }

@@ -50,6 +50,9 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
     /// Max batches to apply before publishing views and completing proposals.
     private static final int BATCHES_PER_ROUND = 64;
 
+    /// Bytes after which a round ends early, so that the other groups of the shard get theirs.
+    private static final int BYTES_PER_ROUND = 1 << 20;
+
     private static final int MAX_CHEAP_BYTES = 16 << 10;
 
     private final LocalGroup group;
@@ -311,6 +314,7 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
     private int applyBatches(long end, List<PendingReply> pendingReplies, List<Runnable> effects)
             throws IOException {
         int batches = 0;
+        long bytes = 0;
         for (BatchRef batch = applicableBatch(nextOffset);
                 batch != null && nextOffset < end && batches < BATCHES_PER_ROUND;
                 batch = applicableBatch(nextOffset)) {
@@ -324,6 +328,10 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
             snapshotScheduler.onApplied(batch.bytes);
             log.onApplied(batch);
             batches++;
+            bytes += batch.bytes;
+            if (bytes >= BYTES_PER_ROUND) {
+                return BATCHES_PER_ROUND;
+            }
             if (wasIncomplete && !largeCommandReader.isIncomplete()) {
                 // End the round: a snapshot is possible only between large commands.
                 return BATCHES_PER_ROUND;

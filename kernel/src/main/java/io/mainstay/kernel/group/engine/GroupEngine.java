@@ -39,8 +39,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngine.class);
 
-    /// Max entry bytes of one batch; the engine accepts at most 8 MiB.
-    private static final int MAX_BATCH_BYTES = 4 << 20;
+    /// Max entry bytes of one batch; its last entry may exceed this. Other groups wait meanwhile.
+    private static final int MAX_BATCH_BYTES = 1 << 20;
 
     /// Max consecutive polls without work or a timeout before the group waits anyway. An engine
     /// that keeps requesting an immediate poll must not spin the CPU.
@@ -49,7 +49,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// Interval at which a throttled large command checks whether its earlier chunks are applied.
+    /// Interval at which throttled proposals check whether they may be appended.
     private static final long THROTTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final LocalGroup group;
@@ -116,7 +116,9 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     /// Runs one iteration; returns the nanoseconds until the next one is due.
-    long tick() {
+    ///
+    /// @param throttled whether proposals must wait for the journal to catch up
+    long tick(boolean throttled) {
         if (group.isFenced()) {
             // Proposals that were appended while another thread fenced the group still need an
             // outcome.
@@ -136,14 +138,14 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                     task = group.driverTasks.poll()) {
                 task.run();
             }
-            long before = group.journal.end();
+            long before = group.journal.endOf(group.id);
             long memoryBefore = memoryOnlyEnd;
             long forwarderWait = group.proposals.forwarder().tick();
             peers.forwardedProposals().expireUploads();
             resignIfOutdated();
             long peersWait = peers.channel().tick();
             boolean paused = peers.membership().pausesAppends() || LogMarker.isPaused(group);
-            boolean appended = !paused && appendBatch();
+            boolean appended = !paused && !throttled && appendBatch();
             long expiry = peers.expirations().expire();
             if (appended
                     || paused
@@ -151,8 +153,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                     || group.clock.nanoTime() - nextPollAt >= 0) {
                 nextPollAt = poll();
             }
-            if (group.journal.end() > before && memoryOnlyEnd == memoryBefore) {
-                syncPosition = group.journal.end();
+            if (group.journal.endOf(group.id) > before && memoryOnlyEnd == memoryBefore) {
+                syncPosition = group.journal.endOf(group.id);
             }
             finishSnapshots();
             rewriteIfIdle();
@@ -167,7 +169,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             if (group.proposals.isEmpty()) {
                 return wait;
             }
-            return largeCommandWriter.isThrottled(group.applied)
+            return throttled || largeCommandWriter.isThrottled(group.applied)
                     ? Math.min(wait, THROTTLED_NANOS)
                     : 0;
         } catch (IOException | RuntimeException | Error e) {
@@ -214,6 +216,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// Handles a frame from `node`. An unreadable frame is dropped as if it were lost.
     public void onFrame(int node, RaftFrame frame) {
+        group.scheduler.driverSignal.checkOwner();
         group.active = true;
         if (!group.isFenced()) {
             peers.dispatch(node, frame);
@@ -241,6 +244,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     /// Returns the membership, and marks the group as active so that an iteration follows the
     /// caller's change.
     public QuorumMembership membership() {
+        group.scheduler.driverSignal.checkOwner();
         group.active = true;
         return peers.membership();
     }

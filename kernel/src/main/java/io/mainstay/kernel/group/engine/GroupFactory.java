@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.BatchMemoryPool;
@@ -40,10 +39,7 @@ record GroupFactory(
         NodeIdentity identity,
         InitialVoters initialVoters,
         PayloadCache payloadCache,
-        RaftOutbox outbox,
-        GroupCommit commit,
-        WorkSignal driverSignal,
-        WorkSignal applySignal,
+        RaftSchedulerPool schedulers,
         AtomicBoolean snapshotFetchInFlight) {
 
     /// Returns a factory for groups that were added to the directory later.
@@ -56,10 +52,7 @@ record GroupFactory(
                 changed,
                 initialVoters,
                 payloadCache,
-                outbox,
-                commit,
-                driverSignal,
-                applySignal,
+                schedulers,
                 snapshotFetchInFlight);
     }
 
@@ -86,13 +79,10 @@ record GroupFactory(
                 platform.clock(),
                 wiring.newClock(storage.id(), platform.clock()),
                 wiring.rules(),
-                outbox,
                 platform.random().nextLong(),
-                commit,
                 wiring.largeCommands(),
                 wiring.latencies(),
-                driverSignal,
-                applySignal);
+                schedulers.of(storage.id()));
     }
 
     GroupApplier newApplier(
@@ -109,7 +99,7 @@ record GroupFactory(
                 config,
                 listener,
                 platform.threads(),
-                applySignal::wake);
+                group::wakeApplier);
     }
 
     GroupEngine newEngine(LocalGroup group, GroupStorage storage) {
@@ -127,6 +117,7 @@ record GroupFactory(
     }
 
     private GroupEngine assembleEngine(LocalGroup group, GroupStorage storage) {
+        RaftOutbox outbox = group.scheduler.outbox();
         EngineMessageQueue queue = new EngineMessageQueue();
         FetchExpirationService expirations = new FetchExpirationService(platform.clock());
         long incarnation = platform.random().nextLong();
@@ -215,7 +206,7 @@ record GroupFactory(
                                 expirations),
                         storage.store(),
                         storage.snapshots(),
-                        applySignal);
+                        group.scheduler.applySignal);
         group.reads = reads;
         group.soleVoter = reads.isOnlyVoter();
         client.register(engine);

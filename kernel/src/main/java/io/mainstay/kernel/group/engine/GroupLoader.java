@@ -37,7 +37,7 @@ public final class GroupLoader {
     private final Platform platform;
     private final Journal journal;
     private final GroupWiring wiring;
-    private final RaftScheduler scheduler;
+    private final RaftSchedulerPool schedulers;
     private final HostedGroups hosted;
     private NodeIdentity identity;
 
@@ -56,14 +56,14 @@ public final class GroupLoader {
             Platform platform,
             Journal journal,
             GroupWiring wiring,
-            RaftScheduler scheduler,
+            RaftSchedulerPool schedulers,
             HostedGroups hosted,
             NodeIdentity identity) {
         this.config = config;
         this.platform = platform;
         this.journal = journal;
         this.wiring = wiring;
-        this.scheduler = scheduler;
+        this.schedulers = schedulers;
         this.hosted = hosted;
         this.identity = identity;
     }
@@ -92,10 +92,7 @@ public final class GroupLoader {
                         identity,
                         wiring.initialVoters(identity),
                         wiring.newPayloadCache(),
-                        scheduler.outbox(),
-                        scheduler.commitLinger,
-                        scheduler.driverSignal,
-                        scheduler.applySignal,
+                        schedulers,
                         new AtomicBoolean());
         Map<Integer, GroupStorage> storage = new TreeMap<>();
         Map<Integer, Journal.ReplayHandler> replays = new HashMap<>();
@@ -132,11 +129,11 @@ public final class GroupLoader {
                 .start(
                         identity.nodeId(),
                         identity.clusterId(),
-                        new PeerReceiver(hosted, scheduler, wiring.link()));
+                        new PeerReceiver(hosted, schedulers, wiring.link()));
         return new Result(
                 identity,
                 removedGroupIds,
-                new ReplicaChanger(factory, this, scheduler, hosted, machines));
+                new ReplicaChanger(factory, this, schedulers, hosted, machines));
     }
 
     /// Discards the journal's records of the data groups, which date from before the groups were
@@ -174,7 +171,7 @@ public final class GroupLoader {
         storage.log().onReplayFinished();
         SnapshotListener snapshotListener =
                 (snapshot, timeMs) ->
-                        scheduler.runOnDriver(
+                        group.scheduler.runOnDriver(
                                 () -> {
                                     if (!group.isRemoved()) {
                                         hosted.get(id).engine().onSnapshotWritten(snapshot, timeMs);
@@ -192,7 +189,7 @@ public final class GroupLoader {
             // A sole voter becomes the leader immediately, and holds an 8 MiB buffer until it has
             // written its first batch. Doing that here, one group at a time, keeps only one such
             // buffer alive.
-            first.tick();
+            first.tick(false);
         }
         return new GroupRunner(
                 group,
@@ -208,8 +205,8 @@ public final class GroupLoader {
                                 rebuildPermit,
                                 (engine, newApplier) -> {
                                     installer.install(engine, newApplier);
-                                    scheduler.applySignal.wake();
+                                    group.wakeApplier();
                                 },
-                                scheduler::runOnDriver));
+                                group.scheduler::runOnDriver));
     }
 }

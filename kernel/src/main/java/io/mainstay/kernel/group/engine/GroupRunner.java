@@ -26,6 +26,7 @@ public final class GroupRunner implements SnapshotServer.Replica {
     // Confined to the driver thread.
     private long dueAt;
     private long idleUntil;
+    private long lastAppendBytes;
 
     GroupRunner(
             LocalGroup group,
@@ -85,10 +86,24 @@ public final class GroupRunner implements SnapshotServer.Replica {
         return dueAt;
     }
 
-    /// Runs one driver iteration for this group.
-    void tick(long now) {
+    /// Whether an event or a timer awaits the next iteration, rather than just a sync.
+    boolean hasWork(long now) {
+        return group.active || now - dueAt >= 0;
+    }
+
+    /// Returns the log growth in the last iteration that had any.
+    long lastAppendBytes() {
+        return lastAppendBytes;
+    }
+
+    /// Runs one driver iteration for this group, see [GroupEngine#tick].
+    void tick(long now, boolean throttled) {
+        long before = group.log.appendedBytes();
         group.active = false;
-        long wait = Math.min(Math.min(engine.tick(), rebuilder.tick()), MAX_WAIT_NANOS);
+        long wait = Math.min(Math.min(engine.tick(throttled), rebuilder.tick()), MAX_WAIT_NANOS);
+        if (group.log.appendedBytes() > before) {
+            lastAppendBytes = group.log.appendedBytes() - before;
+        }
         dueAt = group.clock.nanoTime() + wait;
         boolean staysActive = group.isFenced() || engine.needsSync();
         idleUntil = staysActive ? now : now + Math.min(wait, MAX_IDLE_NANOS);

@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -44,6 +45,15 @@ public class GroupWiring {
     /// Whether this node currently has no peers, so that no other node waits for its responses.
     public boolean isStandalone() {
         return link.peers().isEmpty();
+    }
+
+    public ShardLayout shards() {
+        return link.shards();
+    }
+
+    /// Returns the size of an append from which its group yields to others, see [GroupTickOrder].
+    public int bulkBytes() {
+        return 128 << 10;
     }
 
     public EngineTimeouts timeouts() {

@@ -2,9 +2,11 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.transport.ShardLayout;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +22,27 @@ public final class HostedGroups {
 
     private volatile IntSupplier formatLevel = () -> FormatLevel.NEWEST;
 
+    private final ShardLayout shards;
+    private final List<List<GroupRunner>> byShard = new ArrayList<>();
+
+    public HostedGroups(ShardLayout shards) {
+        this.shards = shards;
+        for (int shard = 0; shard < shards.size(); shard++) {
+            byShard.add(new CopyOnWriteArrayList<>());
+        }
+    }
+
+    /// Returns a live list of one shard's groups.
+    List<GroupRunner> inShard(int shard) {
+        return byShard.get(shard);
+    }
+
     /// Adds the groups, so that [#all] shows all of them or none.
     void add(List<GroupRunner> runners) {
         for (GroupRunner runner : runners) {
             runner.group().limitFormatLevel(this::formatLevel);
             byId.put(runner.group().id, runner);
+            inShard(shards.shardOf(runner.group().id)).add(runner);
         }
         all.addAll(runners);
         all.sort(Comparator.comparingInt(runner -> runner.group().id));
@@ -32,6 +50,7 @@ public final class HostedGroups {
 
     void remove(List<GroupRunner> runners) {
         all.removeAll(runners);
+        byShard.forEach(shard -> shard.removeAll(runners));
         runners.forEach(runner -> byId.remove(runner.group().id));
     }
 

@@ -26,7 +26,6 @@ import io.mainstay.kernel.group.proposal.ProposalQueue;
 import io.mainstay.kernel.group.proposal.ProposalTarget;
 import io.mainstay.kernel.group.snapshot.SnapshotOwner;
 import io.mainstay.kernel.group.transport.HoldRules;
-import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -65,11 +64,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     final LeadershipNotifier leadership = new LeadershipNotifier(this);
     final FenceState fenceState = new FenceState(this);
     final long snapshotLogBytes;
-    private final RaftOutbox outbox;
     final HoldRules rules;
-    private final GroupCommit commit;
-    private final WorkSignal driverSignal;
-    private final WorkSignal applySignal;
+    final RaftScheduler scheduler;
 
     /// Set when the engine is created; replaced by a rebuild.
     volatile @Nullable ReadIndex reads;
@@ -145,13 +141,10 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
             Clock clock,
             GroupClock time,
             HoldRules rules,
-            RaftOutbox outbox,
             long incarnation,
-            GroupCommit commit,
             LargeCommands largeCommands,
             RaftLatencies latencies,
-            WorkSignal driverSignal,
-            WorkSignal applySignal) {
+            RaftScheduler scheduler) {
         this.info = info;
         this.id = info.id();
         this.name = info.name();
@@ -164,15 +157,13 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.appendsPausedUntil = clock.nanoTime();
         this.time = time;
         this.rules = rules;
-        this.outbox = outbox;
-        this.commit = commit;
         this.largeCommands = largeCommands;
         this.latencies = latencies;
         this.replicationLatency = new ReplicationLatencySampler(latencies.replication());
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
-        this.driverSignal = driverSignal;
-        this.applySignal = applySignal;
-        this.proposals = new ProposalQueue(this, outbox, config.maxPendingBytes(), incarnation);
+        this.scheduler = scheduler;
+        this.proposals =
+                new ProposalQueue(this, scheduler.outbox(), config.maxPendingBytes(), incarnation);
     }
 
     @Override
@@ -182,7 +173,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     @Override
     public String displayName(int node) {
-        return outbox.displayName(node);
+        return scheduler.outbox().displayName(node);
     }
 
     @Override
@@ -305,12 +296,25 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     @Override
     public void enableInlineCommit(Executor afterIteration) {
-        driverSignal.registerInlineWorker(afterIteration);
+        scheduler.driverSignal.registerInlineWorker(afterIteration);
     }
 
     @Override
     public GroupCommit groupCommit() {
-        return commit;
+        return scheduler.commitLinger;
+    }
+
+    @Override
+    public void runWithApplyPaused(Runnable task) {
+        scheduler.applySignal.runExclusively(task);
+    }
+
+    @Override
+    public void checkApplyThread() {
+        // The rebuild thread owns the state of a fenced group.
+        if (!isFenced()) {
+            scheduler.applySignal.checkOwner();
+        }
     }
 
     @Override
@@ -360,7 +364,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         if (closed) {
             failApplyTasks("the node is stopping");
         }
-        applySignal.wake();
+        scheduler.applySignal.wake();
         if (isFenced()) {
             wakeDriver();
         }
@@ -572,11 +576,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public void wakeDriver() {
         active = true;
-        driverSignal.wake();
+        scheduler.driverSignal.wake();
     }
 
     void wakeApplier() {
-        applySignal.wake();
+        scheduler.applySignal.wake();
     }
 
     @Override

@@ -47,7 +47,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// The raft engine's network channel for one group. Sends its requests and responses as frames
-/// through the node's [RaftOutbox]. Confined to the driver thread.
+/// through the shard's [RaftOutbox]. Confined to the driver thread.
 ///
 /// A request to an unreachable node completes with an error response. An exception would make the
 /// engine wait for its whole request timeout.
@@ -186,7 +186,8 @@ final class PeerChannel implements NetworkChannel {
         outbox.sendRequest(
                 id,
                 frame,
-                rules.requestSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd()),
+                rules.requestSyncPosition(
+                        ApiKeys.forId(message.apiKey()), group.journal.endOf(group.id)),
                 () -> future.complete(unreachable(request)));
         return future;
     }
@@ -393,7 +394,8 @@ final class PeerChannel implements NetworkChannel {
             return rules.fetchResponseSyncPosition(
                     group.log.positionAfter(highWatermark - 1), store.writtenAt());
         }
-        return rules.responseSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd());
+        return rules.responseSyncPosition(
+                ApiKeys.forId(message.apiKey()), group.journal.endOf(group.id));
     }
 
     /// Whether the response goes to a follower whose log matches the leader's, and so has batches

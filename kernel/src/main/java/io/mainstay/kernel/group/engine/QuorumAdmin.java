@@ -24,12 +24,12 @@ public final class QuorumAdmin {
     public static final int ANY_TERM = -1;
 
     private final HostedGroups hosted;
-    private final RaftScheduler scheduler;
+    private final RaftSchedulerPool schedulers;
     private final Clock clock;
 
-    public QuorumAdmin(HostedGroups hosted, RaftScheduler scheduler, Clock clock) {
+    public QuorumAdmin(HostedGroups hosted, RaftSchedulerPool schedulers, Clock clock) {
         this.hosted = hosted;
-        this.scheduler = scheduler;
+        this.schedulers = schedulers;
         this.clock = clock;
     }
 
@@ -74,7 +74,7 @@ public final class QuorumAdmin {
                             ? runner.group().status().voters()
                             : List.of();
                 },
-                scheduler::runOnDriver);
+                schedulers.of(group)::runOnDriver);
     }
 
     private @Nullable GroupRunner findLed(int group, int term) {
@@ -86,31 +86,37 @@ public final class QuorumAdmin {
     private CompletableFuture<String> runOnLeader(
             int id, int term, Function<GroupEngine, CompletableFuture<String>> task) {
         CompletableFuture<String> result = new CompletableFuture<>();
-        scheduler.runOnDriver(
-                () -> {
-                    GroupRunner runner = findLed(id, term);
-                    if (runner == null) {
-                        result.complete("NOT_LEADER");
-                        return;
-                    }
-                    task.apply(runner.engine())
-                            .whenComplete(
-                                    (error, failure) ->
-                                            result.complete(
-                                                    failure == null ? error : failure.toString()));
-                });
+        schedulers
+                .of(id)
+                .runOnDriver(
+                        () -> {
+                            GroupRunner runner = findLed(id, term);
+                            if (runner == null) {
+                                result.complete("NOT_LEADER");
+                                return;
+                            }
+                            task.apply(runner.engine())
+                                    .whenComplete(
+                                            (error, failure) ->
+                                                    result.complete(
+                                                            failure == null
+                                                                    ? error
+                                                                    : failure.toString()));
+                        });
         return result;
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#resign].
     public void resign(int group, int successor) {
-        scheduler.runOnDriver(
-                () -> {
-                    GroupRunner runner = hosted.find(group);
-                    if (runner != null) {
-                        runner.engine().membership().resign(successor);
-                    }
-                });
+        schedulers
+                .of(group)
+                .runOnDriver(
+                        () -> {
+                            GroupRunner runner = hosted.find(group);
+                            if (runner != null) {
+                                runner.engine().membership().resign(successor);
+                            }
+                        });
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#resignAll].

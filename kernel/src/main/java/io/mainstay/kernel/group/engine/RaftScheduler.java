@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.payload.RelocationSource;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.RaftOutbox;
+import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.platform.Platform;
@@ -14,19 +15,16 @@ import io.mainstay.platform.Platform;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.Closeable;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Runs the threads of a node's raft groups: the driver, the sync thread, the apply thread and the
-/// segment preallocator.
+/// Runs the raft groups of one [shard][ShardLayout] on its driver and its apply thread. All shards
+/// share the sync thread of the [RaftSchedulerPool].
 ///
 /// ```
 /// propose → driver: append, poll, flush → sync thread: fdatasync → apply thread: apply, publish, reply
@@ -38,17 +36,11 @@ import java.util.function.Predicate;
 public final class RaftScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftScheduler.class);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// Max bytes that the driver syncs and applies inline: about what it appends in the time that
     /// another thread needs to wake up.
     private static final int MAX_INLINE_BYTES = 64 << 10;
-
-    /// If most syncs take longer than this, the sync thread does them, so that the driver can keep
-    /// working.
-    private static final long FAST_SYNC_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
-
-    private static final int MAX_SLOW_SYNCS = 16;
 
     /// An inline iteration does not wake the driver thread if that thread's timer is at most this
     /// late. The engines count in milliseconds, so a deadline shifts slightly with each iteration.
@@ -68,22 +60,21 @@ public final class RaftScheduler {
     private final List<GroupRunner> hosted;
     private final Runnable onGroupReady;
     public final WorkSignal driverSignal = new WorkSignal();
-    public final WorkSignal syncSignal = new WorkSignal();
+    public final WorkSignal syncSignal;
     public final WorkSignal applySignal = new WorkSignal();
     public final CommitLinger commitLinger;
-    private final WorkSignal preallocateSignal = new WorkSignal();
     private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
 
     /// Guarded by the driver's lock.
     private final List<ConditionalTask> conditionalTasks = new ArrayList<>();
 
-    /// The groups that were not idle in the driver's current iteration.
-    private final List<GroupRunner> ticked = new ArrayList<>();
+    private final GroupTickOrder tickOrder;
 
     private final RaftOutbox outbox;
     private final JournalSyncPolicy syncPolicy;
     private final PayloadRelocator relocator;
-    private final BackupFilePin filePin;
+    private final RaftSchedulerPool pool;
+    private final int shard;
 
     /// Whether a sync must wake the driver. A sole voter's driver has nothing to do after most
     /// syncs, and a wake-up costs as much as the work itself.
@@ -92,10 +83,11 @@ public final class RaftScheduler {
     /// Whether anything besides the outbox waits for a sync. Guarded by the driver's lock.
     private boolean groupsWaitForSync;
 
-    /// Incremented by each slow sync and decremented by each fast one, between 0 and
-    /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
-    /// sometimes waits for the CPU, and a second thread would have to wait too.
-    private volatile int slowSyncs;
+    /// Whether the last iteration has requested a sync. Guarded by the driver's lock.
+    private boolean syncRequested;
+
+    /// This driver has flushed the journal up to here. Guarded by the driver's lock.
+    private long flushedUpTo;
 
     /// The time at which the driver thread runs if it is not woken earlier.
     private volatile long driverDueAt;
@@ -114,23 +106,32 @@ public final class RaftScheduler {
     /// lock.
     private long inlineTimerAt;
 
-    /// @param hosted the groups with a replica on this node; the list may change
+    /// @param hosted the shard's groups; the list may change
     /// @param onGroupReady runs when one of them first becomes ready
-    public RaftScheduler(
+    RaftScheduler(
+            RaftSchedulerPool pool,
+            int shard,
             RaftGroupsConfig config,
             Platform platform,
             Journal journal,
             GroupWiring wiring,
             List<GroupRunner> hosted,
             Runnable onGroupReady) {
+        this.pool = pool;
+        this.shard = shard;
+        this.syncSignal = pool.syncSignal;
         this.platform = platform;
         this.journal = journal;
         this.wiring = wiring;
         this.hosted = hosted;
         this.onGroupReady = onGroupReady;
-        this.outbox = new RaftOutbox(wiring.link(), journal);
-        // No inline workers if other nodes wait for the driver.
-        driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
+        this.outbox = new RaftOutbox(wiring.link(), shard, journal);
+        // No inline workers if other nodes wait for the driver. Nor for several data shards: an
+        // event
+        // loop would run them, and their syncs, one after another.
+        if (shard == ShardLayout.CONTROL_SHARD || wiring.shards().dataShards() == 1) {
+            driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
+        }
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
         this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
         this.relocator =
@@ -139,8 +140,9 @@ public final class RaftScheduler {
                         platform,
                         journal,
                         () -> hosted.stream().<RelocationSource>map(GroupRunner::applier).toList(),
+                        pool.livePayloadBytes,
                         driverSignal::wake);
-        this.filePin = new BackupFilePin(journal, driverSignal, applySignal);
+        this.tickOrder = new GroupTickOrder(hosted, journal, wiring.bulkBytes());
     }
 
     RaftOutbox outbox() {
@@ -149,15 +151,6 @@ public final class RaftScheduler {
 
     public PayloadRelocator relocator() {
         return relocator;
-    }
-
-    BackupFilePin filePin() {
-        return filePin;
-    }
-
-    /// See [BackupFilePin#pin].
-    public Closeable pinFiles() throws IOException {
-        return filePin.pin();
     }
 
     /// Runs a task in the driver's next iteration, and ticks all groups in it.
@@ -190,49 +183,19 @@ public final class RaftScheduler {
         }
     }
 
-    public void start() {
-        Runnable driving = () -> runLoop(driverSignal, this::driverIteration);
-        IoPoller poller = wiring.link().ioPoller();
+    void start() {
+        Runnable driving = () -> pool.runLoop(driverSignal, this::driverIteration);
+        IoPoller poller = wiring.link().ioPoller(shard);
         if (poller == null) {
-            platform.threads().start("mainstay-driver", driving);
+            platform.threads().start(ShardLayout.threadName("driver", shard), driving);
         } else {
             driverSignal.setPoller(poller);
             poller.runDriver(driving);
         }
-        platform.threads().start("mainstay-sync", () -> runLoop(syncSignal, this::syncIteration));
         platform.threads()
-                .start("mainstay-apply", () -> runLoop(applySignal, this::applyIteration));
-        journal.enableAsyncPreallocation(preallocateSignal::wake);
-        platform.threads()
-                .start("mainstay-spares", () -> runLoop(preallocateSignal, this::prepareJournal));
-    }
-
-    private long prepareJournal() {
-        journal.preallocate();
-        return IDLE_NANOS;
-    }
-
-    private void runLoop(WorkSignal signal, LongSupplier loop) {
-        signal.onThreadStarted();
-        try {
-            while (!signal.isStopping()) {
-                long wait = signal.runIteration(loop);
-                signal.await(Math.min(wait, IDLE_NANOS));
-            }
-            signal.runIteration(loop);
-        } catch (RuntimeException | Error e) {
-            // Each iteration handles its expected failures. After any other, no caller may be left
-            // waiting.
-            String name = Thread.currentThread().getName();
-            LOG.error(
-                    "Thread {} died and all raft groups are out of service; restart the node",
-                    name,
-                    e);
-            hosted.forEach(runner -> runner.group().fencePermanently("thread " + name, e));
-            commitLinger.close();
-        } finally {
-            signal.onThreadStopped();
-        }
+                .start(
+                        ShardLayout.threadName("apply", shard),
+                        () -> pool.runLoop(applySignal, this::applyIteration));
     }
 
     long driverIteration() {
@@ -265,7 +228,7 @@ public final class RaftScheduler {
             LOG.error(
                     "A driver iteration failed and all raft groups are out of service; restart the node",
                     e);
-            hosted.forEach(runner -> runner.group().fencePermanently("a driver iteration", e));
+            pool.fenceAll("a driver iteration", e);
         }
     }
 
@@ -293,8 +256,8 @@ public final class RaftScheduler {
     public long driveAndSync() {
         long wait = drive();
         boolean small = hasFewUnsyncedBytes();
-        boolean inline = small && slowSyncs <= MAX_SLOW_SYNCS / 2;
-        if (!inline || !syncSignal.tryRunInline(this::syncAndSend)) {
+        boolean inline = small && pool.areSyncsFast();
+        if (syncRequested && !(inline && syncSignal.tryRunInline(this::syncAndSend))) {
             syncSignal.wakeIfPending();
         }
         boolean applied =
@@ -334,21 +297,13 @@ public final class RaftScheduler {
             runConditionalTasks();
             wait = CONDITION_POLL_NANOS;
         }
-        long now = platform.clock().nanoTime();
-        ticked.clear();
-        for (GroupRunner runner : hosted) {
-            if (!runner.isIdle(now)) {
-                runner.tick(now);
-                ticked.add(runner);
-            }
-            wait = Math.min(wait, runner.dueAt() - now);
-        }
+        wait = Math.min(wait, tickOrder.tick(platform.clock().nanoTime()));
         relocator.tick();
         try {
-            journal.flush();
-            ticked.forEach(runner -> runner.engine().onJournalFlushed());
+            flushIfNeeded();
+            tickOrder.ticked().forEach(runner -> runner.engine().onJournalFlushed());
         } catch (JournalFailedException e) {
-            hosted.forEach(runner -> runner.group().fencePermanently("the journal", e));
+            pool.fenceAll("the journal", e);
         }
         boolean unreachable = outbox.sendSynced();
         if (unreachable) {
@@ -361,7 +316,8 @@ public final class RaftScheduler {
         driverWaitsForSync = groupsWaitForSync || outbox.hasHeldFrames();
         long untilSync =
                 syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));
-        if (untilSync <= 0) {
+        syncRequested = untilSync <= 0;
+        if (syncRequested) {
             syncSignal.markPending();
         } else {
             wait = Math.min(wait, untilSync);
@@ -383,13 +339,25 @@ public final class RaftScheduler {
         return Math.clamp(untilCommit, 0, wait);
     }
 
+    /// Skips the flush if this shard has written nothing, so that its heartbeats do not wait for the
+    /// journal's lock.
+    private void flushIfNeeded() {
+        if (journal.hasFailed()
+                || relocator.isWaitingForSync()
+                || !conditionalTasks.isEmpty()
+                || anyTicked(engine -> journal.endOf(engine.group().id) > flushedUpTo)) {
+            flushedUpTo = journal.end();
+            journal.flush();
+        }
+    }
+
     private void activateAll() {
         hosted.forEach(runner -> runner.group().active = true);
     }
 
     /// Tests only the groups ticked in this iteration: a group that waits for a sync is never idle.
     private boolean anyTicked(Predicate<GroupEngine> condition) {
-        for (GroupRunner runner : ticked) {
+        for (GroupRunner runner : tickOrder.ticked()) {
             if (condition.test(runner.engine())) {
                 return true;
             }
@@ -397,41 +365,27 @@ public final class RaftScheduler {
         return false;
     }
 
-    /// Runs an iteration of the sync thread, which also applies small amounts inline.
-    private long syncIteration() {
-        boolean small = hasFewUnsyncedBytes() && wiring.isStandalone();
-        long wait = syncJournal();
-        if (!small || !applySignal.tryRunInline(this::applyInline)) {
-            applySignal.wakeIfPending();
-        }
-        return wait;
-    }
-
     private boolean hasFewUnsyncedBytes() {
         return journal.end() - journal.synced() <= MAX_INLINE_BYTES;
     }
 
-    public long syncJournal() {
-        try {
-            long before = journal.synced();
-            long start = platform.clock().nanoTime();
-            if (!journal.hasFailed() && journal.sync() > before) {
-                boolean fast = platform.clock().nanoTime() - start <= FAST_SYNC_NANOS;
-                slowSyncs = Math.clamp(slowSyncs + (fast ? -1 : 1), 0, MAX_SLOW_SYNCS);
-                if (hasUnappliedCommits()) {
-                    applySignal.markPending();
-                }
-                if (driverWaitsForSync) {
-                    driverSignal.wake();
-                }
+    /// Syncs the journal. The caller must run or wake this shard's apply thread.
+    public void syncJournal() {
+        pool.syncJournal(this);
+    }
+
+    /// Signals the threads that a sync has unblocked. Any thread.
+    void onSynced(boolean wakeApplier) {
+        if (hasUnappliedCommits()) {
+            if (wakeApplier) {
+                applySignal.wakeThread();
+            } else {
+                applySignal.markPending();
             }
-        } catch (IOException | RuntimeException | Error e) {
-            LOG.error(
-                    "Journal sync failed; all raft groups reject writes until the node is restarted",
-                    e);
-            hosted.forEach(runner -> runner.group().fencePermanently("a journal sync", e));
         }
-        return IDLE_NANOS;
+        if (driverWaitsForSync) {
+            driverSignal.wake();
+        }
     }
 
     /// Whether a group has committed entries to apply. What a leader has just synced is usually not
@@ -474,9 +428,9 @@ public final class RaftScheduler {
             more |= applyRound(runner);
             // At most one snapshot per iteration; the next group follows in the next one.
             snapshotTaken =
-                    snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
+                    snapshotTaken || !pool.filePin().isPinned() && runner.applier().snapshotIfDue();
         }
-        more |= !filePin.isPinned() && relocator.startIfDue();
+        more |= !pool.filePin().isPinned() && relocator.startIfDue();
         return more || snapshotTaken ? 0 : IDLE_NANOS;
     }
 
@@ -487,15 +441,5 @@ public final class RaftScheduler {
             onGroupReady.run();
         }
         return more;
-    }
-
-    /// Stops the threads in order.
-    public void stop() {
-        for (WorkSignal signal :
-                List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
-            if (!signal.stop()) {
-                LOG.warn("A raft thread did not stop within 10 s");
-            }
-        }
     }
 }

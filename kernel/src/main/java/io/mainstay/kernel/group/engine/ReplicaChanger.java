@@ -44,14 +44,15 @@ import java.util.function.Function;
 /// complete or not begun. A new replica never loads the data of an earlier one: those files are
 /// deleted, and that log is void, before the identity file names it.
 ///
-/// The steps alternate between the driver and a short-lived thread for disk I/O. Thread-safe.
+/// The steps alternate between the [drivers][RaftSchedulerPool#runOnDataDrivers] and a short-lived
+/// thread for disk I/O. Thread-safe.
 public final class ReplicaChanger {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaChanger.class);
 
     private final Platform platform;
     private final Journal journal;
     private final GroupLoader loader;
-    private final RaftScheduler scheduler;
+    private final RaftSchedulerPool schedulers;
     private final HostedGroups hosted;
     private final Function<GroupInfo, List<StateMachine<?, ?>>> machines;
 
@@ -72,14 +73,14 @@ public final class ReplicaChanger {
     ReplicaChanger(
             GroupFactory factory,
             GroupLoader loader,
-            RaftScheduler scheduler,
+            RaftSchedulerPool schedulers,
             HostedGroups hosted,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines) {
         this.platform = factory.platform();
         this.journal = factory.journal();
         this.factory = factory;
         this.loader = loader;
-        this.scheduler = scheduler;
+        this.schedulers = schedulers;
         this.hosted = hosted;
         this.machines = machines;
         hosted.all().forEach(runner -> announced.put(runner.group().id, runner.group()));
@@ -123,7 +124,7 @@ public final class ReplicaChanger {
             return CompletableFuture.failedFuture(new IOException("the node is stopping"));
         }
         try {
-            scheduler.filePin().acquire("a change of this node's replicas");
+            schedulers.filePin().acquire("a change of this node's replicas");
         } catch (IOException busy) {
             return CompletableFuture.failedFuture(busy);
         }
@@ -219,12 +220,12 @@ public final class ReplicaChanger {
         }
 
         final void onDriver(Step step) {
-            scheduler.runOnDriver(() -> runStep(step));
+            schedulers.runOnDataDrivers(() -> runStep(step));
         }
 
         /// Driver thread only.
         final void onDriverWhen(BooleanSupplier condition, Step step) {
-            scheduler.runWhen(condition, () -> runStep(step));
+            schedulers.runWhen(condition, () -> runStep(step));
         }
 
         final void onIoThread(Step step) {
@@ -248,14 +249,14 @@ public final class ReplicaChanger {
         }
 
         private void end(Runnable complete) {
-            scheduler.runOnDriver(
+            schedulers.runOnDataDrivers(
                     () -> {
                         try {
                             cleanUp();
                         } catch (RuntimeException e) {
                             LOG.warn("Cannot release the journal records of a removed replica", e);
                         }
-                        scheduler.filePin().release();
+                        schedulers.filePin().release();
                         complete.run();
                     });
         }

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.transport.IoPoller;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,10 @@ public final class WorkSignal {
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
     private final ThreadLocal<@Nullable InlineWorker> inlineWorkers = new ThreadLocal<>();
-    private final ReentrantLock workLock = new ReentrantLock();
+
+    /// Fair, so that a busy owner does not starve [#runExclusively].
+    private final ReentrantLock workLock = new ReentrantLock(true);
+
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
 
@@ -212,7 +216,7 @@ public final class WorkSignal {
     /// Runs pending work, if any, on the calling thread. Returns false if another thread is running
     /// an iteration.
     boolean tryRunInline(Runnable work) {
-        if (!workLock.tryLock()) {
+        if (workLock.hasQueuedThreads() || !workLock.tryLock()) {
             return false;
         }
         try {
@@ -232,6 +236,17 @@ public final class WorkSignal {
             task.run();
         } finally {
             workLock.unlock();
+        }
+    }
+
+    /// Fails unless the caller is in an iteration or an exclusive task. Any thread passes before
+    /// the owner has started and once it is stopping.
+    void checkOwner() {
+        Thread owner = thread;
+        if (owner != null && !stopping && !workLock.isHeldByCurrentThread()) {
+            throw new Check.InvariantViolation(
+                    "thread %s used state that belongs to thread %s"
+                            .formatted(Thread.currentThread().getName(), owner.getName()));
         }
     }
 

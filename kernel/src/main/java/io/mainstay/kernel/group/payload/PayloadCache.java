@@ -3,7 +3,7 @@ package io.mainstay.kernel.group.payload;
 import java.util.ArrayDeque;
 
 /// Caches the most recently applied batches of all raft groups of a node, so that messages that are
-/// consumed promptly are never read from disk. FIFO eviction. Confined to the apply thread.
+/// consumed promptly are never read from disk. FIFO eviction. Thread-safe.
 public final class PayloadCache {
 
     /// Default heap budget.
@@ -36,7 +36,7 @@ public final class PayloadCache {
         return extentsPerRun;
     }
 
-    void add(PayloadExtent extent) {
+    synchronized void add(PayloadExtent extent) {
         extents.add(extent);
         bytes += extent.dataBytes() + OVERHEAD_BYTES;
         while (extents.size() > 1 && bytes > maxBytes) {
@@ -54,7 +54,7 @@ public final class PayloadCache {
 
     /// Evicts a batch that will not be read again, so that it is collected in the young generation
     /// instead of being copied until newer batches push it out.
-    void evict(PayloadExtent extent) {
+    synchronized void evict(PayloadExtent extent) {
         if (!extent.isEvicted()) {
             bytes -= extent.dataBytes();
             extent.evict();

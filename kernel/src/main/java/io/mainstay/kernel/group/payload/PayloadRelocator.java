@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// Compacts the journal, so that long-lived payloads do not keep old segments from being deleted.
@@ -44,6 +45,8 @@ public final class PayloadRelocator {
 
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /// Pause after a failed relocation.
     private static final long FAILURE_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -71,6 +74,9 @@ public final class PayloadRelocator {
     private final Journal journal;
     private final Supplier<List<RelocationSource>> sources;
     private final Runnable wakeDriver;
+    private final AtomicLong nodeLiveBytes;
+    private long reportedLiveBytes;
+    private long nextReportAt;
 
     /// The relocation in progress. The stage determines which thread owns it. Written before
     /// `stage`.
@@ -85,13 +91,17 @@ public final class PayloadRelocator {
     private volatile Stage stage = Stage.IDLE;
     private volatile long relocatedBytes;
 
-    /// @param sources returns the current source of each hosted group
+    /// @param sources returns the current source of each group of one shard
+    /// @param nodeLiveBytes the sum of the live payload bytes that the relocators of all shards report
     public PayloadRelocator(
             RaftGroupsConfig config,
             Platform platform,
             Journal journal,
             Supplier<List<RelocationSource>> sources,
+            AtomicLong nodeLiveBytes,
             Runnable wakeDriver) {
+        this.nodeLiveBytes = nodeLiveBytes;
+        this.nextReportAt = platform.clock().nanoTime();
         this.spanBytes = config.payloadSpanBytes();
         this.platform = platform;
         this.journal = journal;
@@ -114,6 +124,9 @@ public final class PayloadRelocator {
             return false;
         }
         List<RelocationSource> groups = sources.get();
+        if (platform.clock().nanoTime() - nextReportAt >= 0) {
+            reportLiveBytes(groups);
+        }
         RelocationSource oldestGroup = null;
         long end = journal.end();
         long oldest = end - spanBytes;
@@ -124,7 +137,7 @@ public final class PayloadRelocator {
                 oldestGroup = group;
             }
         }
-        if (oldestGroup == null || end - oldest <= spanBytes + 3 * livePayloadBytes(groups)) {
+        if (oldestGroup == null || end - oldest <= spanBytes + 3 * reportLiveBytes(groups)) {
             nextCheckAt = platform.clock().nanoTime() + CHECK_INTERVAL_NANOS;
             return false;
         }
@@ -144,12 +157,16 @@ public final class PayloadRelocator {
         return false;
     }
 
-    private static long livePayloadBytes(List<RelocationSource> groups) {
+    /// Reports this shard's live bytes, and returns those of the node.
+    private long reportLiveBytes(List<RelocationSource> groups) {
         long total = 0;
         for (RelocationSource group : groups) {
             total += group.livePayloadBytes();
         }
-        return total;
+        long change = total - reportedLiveBytes;
+        reportedLiveBytes = total;
+        nextReportAt = platform.clock().nanoTime() + REPORT_INTERVAL_NANOS;
+        return nodeLiveBytes.addAndGet(change);
     }
 
     private void read(PayloadRelocation relocation) {

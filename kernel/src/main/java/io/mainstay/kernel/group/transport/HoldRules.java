@@ -13,16 +13,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// every observer.
 public class HoldRules {
 
-    /// Rule 1: a request is held until everything that the journal contained at its creation is
+    /// Rule 1: a request is held until everything that its group had written at its creation is
     /// synced. A FETCH request acknowledges the entries fetched before, a VOTE request implies our
     /// own vote, and BEGIN and END announce a term.
-    public long requestSyncPosition(ApiKeys api, long journalEnd) {
-        return journalEnd;
+    public long requestSyncPosition(ApiKeys api, long groupEnd) {
+        return groupEnd;
     }
 
     /// Rule 1 for responses, which may grant a vote or acknowledge a term.
-    public long responseSyncPosition(ApiKeys api, long journalEnd) {
-        return journalEnd;
+    public long responseSyncPosition(ApiKeys api, long groupEnd) {
+        return groupEnd;
     }
 
     /// Rule 2, the exception that lets followers write in parallel with the leader's sync. A fetch

@@ -32,8 +32,8 @@ public interface PeerLink {
                 public void start(int node, String cluster, Receiver receiver) {}
             };
 
-    /// Sends a request to `node`; never blocks. The link takes ownership of the buffer. Driver
-    /// thread only.
+    /// Sends a request to `node`; never blocks. The link takes ownership of the buffer. Any
+    /// thread.
     ///
     /// @return false if the node is known to be unreachable and the frame was dropped
     boolean sendRequest(int node, ByteBuffer frame);
@@ -52,9 +52,14 @@ public interface PeerLink {
         return "node " + node;
     }
 
-    /// Returns the network thread that should host the driver, or null if the driver needs its own
-    /// thread.
-    default @Nullable IoPoller ioPoller() {
+    /// Returns the shards that this link has separate connections for.
+    default ShardLayout shards() {
+        return ShardLayout.SINGLE;
+    }
+
+    /// Returns the network thread that should host a shard's driver, or null if the driver needs
+    /// its own thread.
+    default @Nullable IoPoller ioPoller(int shard) {
         return null;
     }
 
@@ -63,8 +68,8 @@ public interface PeerLink {
         return BulkLink.NONE;
     }
 
-    /// Returns the message versions that `node` supports, or null while it is unreachable. Driver
-    /// thread only.
+    /// Returns the message versions that `node` supports, or null while it is unreachable. Any
+    /// thread.
     @Nullable MessageVersions versionsOf(int node);
 
     /// Sets this node's identity and the receiver of incoming frames. Called once, before anything

@@ -68,6 +68,11 @@ public record RaftFrame(
 
     private static final int HEADER_BYTES = 21;
 
+    /// Returns the group of an encoded frame, or 0 if it is truncated. Consumes nothing.
+    public static int groupOf(ByteBuffer frame) {
+        return frame.remaining() < HEADER_BYTES ? 0 : frame.getInt(frame.position());
+    }
+
     /// @throws java.nio.BufferUnderflowException if the frame is shorter than a header
     public static RaftFrame decode(ByteBuffer frame) {
         return new RaftFrame(

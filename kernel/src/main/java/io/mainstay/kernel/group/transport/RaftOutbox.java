@@ -9,26 +9,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Holds the outgoing frames of all raft groups until the journal is synced up to the position that
+/// Holds the outgoing frames of one shard until the journal is synced up to the position that
 /// each requires, see [HoldRules]. Confined to the driver thread.
 public final class RaftOutbox {
 
     private final PeerLink link;
     private final Journal journal;
+    private final @Nullable IoPoller poller;
     private final PriorityQueue<HeldFrame> held =
             new PriorityQueue<>(
                     Comparator.comparingLong(HeldFrame::syncPosition)
                             .thenComparingLong(HeldFrame::sequence));
     private long sequence;
 
-    public RaftOutbox(PeerLink link, Journal journal) {
+    public RaftOutbox(PeerLink link, int shard, Journal journal) {
+        this.poller = link.ioPoller(shard);
         this.link = link;
         this.journal = journal;
-    }
-
-    /// Returns the sync position for a frame that depends on everything written so far.
-    public long journalEnd() {
-        return journal.end();
     }
 
     /// Returns the message versions that `node` supports, or null while it is unreachable.
@@ -74,7 +71,7 @@ public final class RaftOutbox {
                 first.onUnreachable.run();
             }
         }
-        IoPoller poller = link.ioPoller();
+
         if (poller != null && held.size() != before) {
             // Send now, so that other nodes work in parallel with this node's sync.
             poller.flush();

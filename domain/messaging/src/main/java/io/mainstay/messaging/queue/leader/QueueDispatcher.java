@@ -174,6 +174,7 @@ public final class QueueDispatcher {
     }
 
     void enqueueCommand(QueueCommand command) {
+        group.checkApplyThread();
         logWriter.add(command);
     }
 
@@ -192,6 +193,7 @@ public final class QueueDispatcher {
     }
 
     void markDirty(AbstractLeaderQueue queue) {
+        group.checkApplyThread();
         if (queue instanceof StreamReplica replica) {
             streamReplicas.markDirty(replica);
         } else {
@@ -358,6 +360,7 @@ public final class QueueDispatcher {
 
     /// Called when this node becomes the group's leader. Apply thread only.
     public void onLeadershipGained() {
+        group.checkApplyThread();
         inbox.onLeadershipGained();
         logWriter.onLeadershipGained();
         int epoch = ++leadershipEpoch;
@@ -408,6 +411,7 @@ public final class QueueDispatcher {
 
     /// Never throws: a failure in one queue must not fence the group, whose state is intact.
     void runIteration() {
+        group.checkApplyThread();
         scheduled.set(false);
         if (iterating) {
             return;
@@ -468,6 +472,7 @@ public final class QueueDispatcher {
     }
 
     void flushOutboxes() {
+        group.checkApplyThread();
         outboxes.forEach(SessionOutbox::flush);
         outboxes.clear();
     }

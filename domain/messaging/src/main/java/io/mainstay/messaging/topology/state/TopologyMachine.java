@@ -44,6 +44,7 @@ import io.mainstay.messaging.topology.view.VhostPermissionTable;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,8 +92,12 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     @FunctionalInterface
     public interface Watcher {
 
-        /// Called before readers can see the view, to start whatever they will depend on.
-        default void beforeVisible(TopologyView next) {}
+        /// Wraps the publication of a view, to start whatever its readers will depend on.
+        ///
+        /// @param publish makes the view visible and calls [#onVisible]; must be run once
+        default void aroundPublish(TopologyView next, Runnable publish) {
+            publish.run();
+        }
 
         /// Called once readers can see the view.
         void onVisible(TopologyView current);
@@ -179,7 +184,14 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         if (changed) {
             changed = false;
             TopologyView next = newView();
-            watchers.forEach(watcher -> watcher.beforeVisible(next));
+            publish(next, watchers.iterator());
+        }
+    }
+
+    private void publish(TopologyView next, Iterator<Watcher> remaining) {
+        if (remaining.hasNext()) {
+            remaining.next().aroundPublish(next, () -> publish(next, remaining));
+        } else {
             view = next;
             watchers.forEach(watcher -> watcher.onVisible(next));
         }

@@ -448,7 +448,9 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
     @Override
     public Collection<QueueView> queuesOf(int group) {
-        return known.queuesInGroup(group).stream().map(injector::dispatcherView).toList();
+        return QueueDiffTracker.queuesInGroup(topologyView(), group).stream()
+                .map(injector::dispatcherView)
+                .toList();
     }
 
     @Override

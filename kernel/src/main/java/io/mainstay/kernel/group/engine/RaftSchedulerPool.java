@@ -1,0 +1,230 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.transport.ShardLayout;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Runs the threads of a node's raft groups: a [RaftScheduler] for each shard, and the journal's sync
+/// thread and segment preallocator. Thread-safe.
+public final class RaftSchedulerPool {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftSchedulerPool.class);
+
+    /// If most syncs take longer than this, the sync thread does them, so that the drivers can keep
+    /// working.
+    private static final long FAST_SYNC_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    private static final int MAX_SLOW_SYNCS = 16;
+
+    final WorkSignal syncSignal = new WorkSignal();
+    final AtomicLong livePayloadBytes = new AtomicLong();
+    private final WorkSignal preallocateSignal = new WorkSignal();
+    private final Platform platform;
+    private final Journal journal;
+    private final ShardLayout shards;
+    private final HostedGroups hosted;
+    private final List<RaftScheduler> schedulers = new ArrayList<>();
+    private final BackupFilePin filePin;
+
+    /// Incremented by each slow sync and decremented by each fast one, between 0 and
+    /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
+    /// sometimes waits for the CPU, and a second thread would have to wait too.
+    private volatile int slowSyncs;
+
+    /// @param onGroupReady runs when a hosted group first becomes ready
+    public RaftSchedulerPool(
+            RaftGroupsConfig config,
+            Platform platform,
+            Journal journal,
+            GroupWiring wiring,
+            HostedGroups hosted,
+            Runnable onGroupReady) {
+        this.platform = platform;
+        this.journal = journal;
+        this.shards = wiring.shards();
+        this.hosted = hosted;
+        this.filePin = new BackupFilePin(journal, schedulers);
+        for (int shard = 0; shard < shards.size(); shard++) {
+            schedulers.add(
+                    new RaftScheduler(
+                            this,
+                            shard,
+                            config,
+                            platform,
+                            journal,
+                            wiring,
+                            hosted.inShard(shard),
+                            onGroupReady));
+        }
+    }
+
+    /// Returns the schedulers, by shard.
+    public List<RaftScheduler> all() {
+        return Collections.unmodifiableList(schedulers);
+    }
+
+    /// Returns the scheduler of a group, whether or not the group is hosted.
+    public RaftScheduler of(int group) {
+        return schedulers.get(shards.shardOf(group));
+    }
+
+    BackupFilePin filePin() {
+        return filePin;
+    }
+
+    /// See [BackupFilePin#pin].
+    public Closeable pinFiles() throws IOException {
+        return filePin.pin();
+    }
+
+    /// Passes each engine to `action`, on the engine's driver.
+    void forEachEngine(Consumer<GroupEngine> action) {
+        for (int shard = 0; shard < schedulers.size(); shard++) {
+            List<GroupRunner> runners = hosted.inShard(shard);
+            schedulers
+                    .get(shard)
+                    .runOnDriver(() -> runners.forEach(runner -> action.accept(runner.engine())));
+        }
+    }
+
+    /// Runs a short task once every driver has begun a new iteration.
+    public void runAfterAllDrivers(Runnable task) {
+        AtomicInteger remaining = new AtomicInteger(schedulers.size());
+        Runnable countDown =
+                () -> {
+                    if (remaining.decrementAndGet() == 0) {
+                        task.run();
+                    }
+                };
+        schedulers.forEach(each -> each.runForOneGroup(countDown));
+    }
+
+    /// Runs a task that may use the engines of all data groups. It runs on the first of their drivers
+    /// while the others are paused. No other driver waits for a driver, so this cannot deadlock.
+    void runOnDataDrivers(Runnable task) {
+        schedulers.get(shards.dataShard(1)).runOnDriver(() -> runPaused(shards.dataShard(1), task));
+    }
+
+    /// Like [#runOnDataDrivers], once the condition holds. Call only from such a task.
+    void runWhen(BooleanSupplier condition, Runnable task) {
+        int first = shards.dataShard(1);
+        AtomicBoolean holds = new AtomicBoolean();
+        schedulers
+                .get(first)
+                .runWhen(
+                        () -> {
+                            runPaused(first, () -> holds.set(condition.getAsBoolean()));
+                            return holds.get();
+                        },
+                        () -> runPaused(first, task));
+    }
+
+    /// Runs a task while the drivers after shard `held` are paused.
+    private void runPaused(int held, Runnable task) {
+        if (held == schedulers.size() - 1) {
+            task.run();
+            return;
+        }
+        RaftScheduler next = schedulers.get(held + 1);
+        next.driverSignal.runExclusively(() -> runPaused(held + 1, task));
+        next.driverSignal.wake();
+    }
+
+    public void start() {
+        journal.enableAsyncPreallocation(preallocateSignal::wake);
+        schedulers.forEach(RaftScheduler::start);
+        startLoop("mainstay-sync", syncSignal, () -> syncJournal(null));
+        startLoop("mainstay-spares", preallocateSignal, journal::preallocate);
+    }
+
+    private void startLoop(String name, WorkSignal signal, Runnable work) {
+        LongSupplier iteration =
+                () -> {
+                    work.run();
+                    return RaftScheduler.IDLE_NANOS;
+                };
+        platform.threads().start(name, () -> runLoop(signal, iteration));
+    }
+
+    void runLoop(WorkSignal signal, LongSupplier loop) {
+        signal.onThreadStarted();
+        try {
+            while (!signal.isStopping()) {
+                long wait = signal.runIteration(loop);
+                signal.await(Math.min(wait, RaftScheduler.IDLE_NANOS));
+            }
+            signal.runIteration(loop);
+        } catch (RuntimeException | Error e) {
+            // Each iteration handles its expected failures. After any other, no caller may be left
+            // waiting.
+            String name = Thread.currentThread().getName();
+            LOG.error(
+                    "Thread {} died and all raft groups are out of service; restart the node",
+                    name,
+                    e);
+            fenceAll("thread " + name, e);
+            schedulers.forEach(each -> each.commitLinger.close());
+        } finally {
+            signal.onThreadStopped();
+        }
+    }
+
+    void fenceAll(String activity, Throwable cause) {
+        hosted.all().forEach(runner -> runner.group().fencePermanently(activity, cause));
+    }
+
+    boolean areSyncsFast() {
+        return slowSyncs <= MAX_SLOW_SYNCS / 2;
+    }
+
+    /// Syncs the journal and notifies all shards. Call under the lock of [#syncSignal].
+    ///
+    /// @param caller the shard whose driver is syncing, and will apply next; null for the sync thread
+    void syncJournal(@Nullable RaftScheduler caller) {
+        try {
+            long before = journal.synced();
+            long start = platform.clock().nanoTime();
+            if (!journal.hasFailed() && journal.sync() > before) {
+                boolean fast = platform.clock().nanoTime() - start <= FAST_SYNC_NANOS;
+                slowSyncs = Math.clamp(slowSyncs + (fast ? -1 : 1), 0, MAX_SLOW_SYNCS);
+                schedulers.forEach(each -> each.onSynced(each != caller));
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error(
+                    "Journal sync failed; all raft groups reject writes until the node is restarted",
+                    e);
+            fenceAll("a journal sync", e);
+        }
+    }
+
+    /// Stops the threads in the order of the write path.
+    public void stop() {
+        schedulers.forEach(each -> stop(each.driverSignal));
+        stop(syncSignal);
+        schedulers.forEach(each -> stop(each.applySignal));
+        stop(preallocateSignal);
+    }
+
+    private static void stop(WorkSignal signal) {
+        if (!signal.stop()) {
+            LOG.warn("A raft thread did not stop within 10 s");
+        }
+    }
+}

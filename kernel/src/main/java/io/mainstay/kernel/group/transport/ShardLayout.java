@@ -1,0 +1,45 @@
+package io.mainstay.kernel.group.transport;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.GroupKind;
+
+/// Assigns raft groups to *shards*. A shard is a driver thread, an apply thread and a connection to
+/// each peer. The assignment is local to a process: it is not stored, and nodes may differ in it.
+///
+/// `meta` and the services groups share the control shard. Their domains rely on that, and share
+/// state between these groups without locks.
+///
+/// @param dataShards the number of shards for all other groups; with 0 the control shard runs them
+public record ShardLayout(int dataShards) {
+    public static final int CONTROL_SHARD = 0;
+    public static final int MAX_DATA_SHARDS = 16;
+    public static final ShardLayout SINGLE = new ShardLayout(0);
+
+    public ShardLayout {
+        Check.that(
+                dataShards >= 0 && dataShards <= MAX_DATA_SHARDS,
+                "invalid number of data shards: %d",
+                dataShards);
+    }
+
+    /// Returns the number of shards, including the control shard.
+    public int size() {
+        return 1 + dataShards;
+    }
+
+    public int shardOf(int group) {
+        return GroupKind.META.has(group) || GroupKind.SERVICES.has(group)
+                ? CONTROL_SHARD
+                : dataShard(group);
+    }
+
+    /// Maps a number, counted from 1, to a shard that runs data groups.
+    public int dataShard(int number) {
+        return dataShards == 0 ? CONTROL_SHARD : 1 + Math.floorMod(number - 1, dataShards);
+    }
+
+    /// Returns the name of a shard's thread.
+    public static String threadName(String role, int shard) {
+        return shard == CONTROL_SHARD ? "mainstay-" + role : "data-" + role + "-" + shard;
+    }
+}
