@@ -2,6 +2,7 @@ package io.mainstay.kernel.peer;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -21,6 +22,10 @@ final class PeerTls {
 
     private static final String PROTOCOL = "TLSv1.3";
 
+    /// BoringSSL needs a third less CPU time for large frames, and no warm-up.
+    private static final SslProvider PROVIDER =
+            OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+
     private final SslContext serverContext;
     private final SslContext clientContext;
 
@@ -29,7 +34,7 @@ final class PeerTls {
             // A joining node has no certificate yet. Its hello decides what it may send.
             serverContext =
                     SslContextBuilder.forServer(keys.key(), keys.certificate(), keys.authority())
-                            .sslProvider(SslProvider.JDK)
+                            .sslProvider(PROVIDER)
                             .protocols(PROTOCOL)
                             .trustManager(keys.trustedCas())
                             .clientAuth(ClientAuth.OPTIONAL)
@@ -38,7 +43,7 @@ final class PeerTls {
             clientContext =
                     SslContextBuilder.forClient()
                             .keyManager(keys.key(), keys.certificate(), keys.authority())
-                            .sslProvider(SslProvider.JDK)
+                            .sslProvider(PROVIDER)
                             .protocols(PROTOCOL)
                             .trustManager(keys.trustedCas())
                             .endpointIdentificationAlgorithm("")

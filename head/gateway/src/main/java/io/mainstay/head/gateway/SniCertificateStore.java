@@ -7,6 +7,7 @@ import io.mainstay.platform.OperatorFile;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.util.Mapping;
 
 import org.jspecify.annotations.Nullable;
@@ -154,6 +155,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
             TlsKeyMaterial pair = TlsKeyMaterial.read(KEY, KEY, keys);
             SslContextBuilder builder =
                     SslContextBuilder.forServer(pair.key(), pair.chain())
+                            .sslProvider(SslProvider.JDK)
                             .applicationProtocolConfig(
                                     TcpServer.alpnConfig(List.of("h2", "http/1.1")));
             if (clientCaFile != null) {

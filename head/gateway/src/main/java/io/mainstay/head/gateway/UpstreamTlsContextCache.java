@@ -5,6 +5,7 @@ import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.platform.OperatorFile;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ final class UpstreamTlsContextCache {
         CachedContext cached = contexts.get(certificate);
         if (cached == null) {
             String stamp = stamp(certificate);
-            SslContextBuilder builder = SslContextBuilder.forClient();
+            SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
             if (caFile != null) {
                 builder.trustManager(trustedCertificates(caFile));
             }

@@ -20,6 +20,7 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 
 import org.jspecify.annotations.Nullable;
 
@@ -147,7 +148,7 @@ public final class GrpcServer implements Head {
         if (clientCa != null) {
             builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
         }
-        return GrpcSslContexts.configure(builder).build();
+        return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.Mapping;
@@ -182,7 +183,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
         try {
             TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", tls.keys());
-            SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
+            SslContextBuilder builder =
+                    SslContextBuilder.forServer(keys.key(), keys.chain())
+                            .sslProvider(SslProvider.JDK);
             if (tls.clientCa() != null) {
                 builder.trustManager(tls.clientCa().toFile())
                         .clientAuth(
