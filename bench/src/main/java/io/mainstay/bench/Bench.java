@@ -10,6 +10,7 @@ import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.HeartbeatScaleBench;
 import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.scale.ScaleBench;
+import io.mainstay.bench.threads.ThreadsBench;
 import io.mainstay.bench.transactions.TransactionBench;
 
 import picocli.CommandLine;
@@ -28,6 +29,7 @@ import java.util.Optional;
             RegistryBench.class,
             ClusterBench.class,
             ScaleBench.class,
+            ThreadsBench.class,
             HeartbeatScaleBench.class,
             AmqpBench.class,
             CoordinationBench.class,

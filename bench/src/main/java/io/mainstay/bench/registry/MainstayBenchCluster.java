@@ -19,17 +19,21 @@ public final class MainstayBenchCluster implements AutoCloseable {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\"\\s*:\\s*\"([^\"]+)\"");
     private static final Pattern ADMIN = Pattern.compile("\"http\"\\s*:\\s*\"([^\"]+)\"");
+    private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
     private static final long READY_TIMEOUT_SECONDS = 300;
 
     private final String java;
     private final String classpath;
     private final Path workDirectory;
+    private final List<String> commonSettings;
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<RegistryTarget> nodes = new ArrayList<>();
 
     /// Starts the nodes and returns when the cluster tolerates the loss of any one of them.
-    public MainstayBenchCluster(int size, String java, String classpath, Path workDirectory)
+    public MainstayBenchCluster(
+            int size, String java, String classpath, Path workDirectory, String... commonSettings)
             throws IOException, InterruptedException {
+        this.commonSettings = List.of(commonSettings);
         this.java = java;
         this.classpath = classpath;
         this.workDirectory = workDirectory;
@@ -54,6 +58,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         Files.deleteIfExists(dataDirectory(node).resolve("ready.json"));
         List<String> settings = new ArrayList<>(List.of(extraSettings));
+        settings.addAll(commonSettings);
         settings.add("peer.port=" + peerPorts.get(node));
         return RegistryTarget.startNode(
                 java,
@@ -106,6 +111,15 @@ public final class MainstayBenchCluster implements AutoCloseable {
                             HttpResponse.BodyHandlers.ofString())
                     .body();
         }
+    }
+
+    /// Returns the sum of the raft terms on the first node, which grows with each election.
+    public long termSum() throws IOException, InterruptedException {
+        return TERM.matcher(callAdminApi("GET", "/api/v1/overview", ""))
+                .results()
+                .mapToLong(term -> Long.parseLong(term.group(1)))
+                .reduce(Long::sum)
+                .orElseThrow(() -> new IOException("The node reports no raft terms"));
     }
 
     public void awaitFaultTolerant() throws IOException, InterruptedException {

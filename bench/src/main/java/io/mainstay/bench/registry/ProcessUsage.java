@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,13 +35,31 @@ public final class ProcessUsage {
     /// short run.
     public static double cpuSecondsWithoutJit(long pid) throws IOException {
         double seconds = cpuSeconds(pid);
+        for (var thread : cpuSecondsByThread(pid).entrySet()) {
+            seconds -= thread.getKey().isCompiler() ? thread.getValue() : 0;
+        }
+        return seconds;
+    }
+
+    /// A thread, with the first 15 characters of its name.
+    public record ThreadId(String id, String name) {
+        public boolean isCompiler() {
+            return name.contains("CompilerThre");
+        }
+    }
+
+    /// Returns the CPU time of each live thread of `pid`.
+    public static Map<ThreadId, Double> cpuSecondsByThread(long pid) throws IOException {
+        Map<ThreadId, Double> seconds = new HashMap<>();
         try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
             for (Path task : tasks.toList()) {
                 try {
                     String stat = Files.readString(task.resolve("stat"));
-                    seconds -= stat.contains("CompilerThre") ? cpuSeconds(stat) : 0;
+                    String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
+                    seconds.put(
+                            new ThreadId(task.getFileName().toString(), name), cpuSeconds(stat));
                 } catch (NoSuchFileException exited) {
-                    // Its time remains in the total.
+                    // Its time remains in the total of the process.
                 }
             }
         }

@@ -1,0 +1,61 @@
+package io.mainstay.bench.threads;
+
+import io.mainstay.bench.registry.MainstayBenchCluster;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Writes large records at a fixed rate to partitions in all data groups.
+final class BulkProducer implements AutoCloseable {
+    private static final String TOPIC = "bulk";
+    private static final int PARTITIONS = 24;
+    private static final int RECORDS_PER_MIB = 4;
+
+    private final KafkaProducer<byte[], byte[]> producer;
+
+    BulkProducer(MainstayBenchCluster cluster) throws Exception {
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", "127.0.0.1:" + cluster.port(0, "kafka"));
+        try (Admin admin = Admin.create(config)) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3))).all().get();
+        }
+        producer =
+                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /// Returns the acknowledged MiB, which fall short of the rate if the cluster cannot keep up.
+    double run(int mibPerSecond, int seconds) throws Exception {
+        byte[] value = new byte[(1 << 20) / RECORDS_PER_MIB];
+        new Random(1).nextBytes(value);
+        List<Future<?>> sent = new ArrayList<>();
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
+            sent.add(
+                    producer.send(
+                            new ProducerRecord<>(TOPIC, sent.size() % PARTITIONS, null, value)));
+            long dueAt =
+                    start + TimeUnit.SECONDS.toNanos(sent.size()) / mibPerSecond / RECORDS_PER_MIB;
+            LockSupport.parkNanos(dueAt - System.nanoTime());
+        }
+        for (Future<?> record : sent) {
+            record.get();
+        }
+        return (double) sent.size() / RECORDS_PER_MIB;
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

@@ -1,0 +1,145 @@
+package io.mainstay.bench.threads;
+
+import io.mainstay.bench.registry.MainstayBenchCluster;
+import io.mainstay.bench.registry.ProcessUsage;
+import io.mainstay.bench.registry.ProcessUsage.ThreadId;
+
+import org.HdrHistogram.Histogram;
+import org.apache.kafka.common.utils.Utils;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/// Loads three nodes with a bulk writer. The busiest thread's share of a node's CPU time bounds what
+/// more cores can add. The latency of small writes beside that load shows their isolation.
+@Command(
+        name = "threads",
+        description =
+                "Measure the busiest thread's share of CPU time, and small writes beside a bulk writer.",
+        mixinStandardHelpOptions = true)
+public final class ThreadsBench implements Callable<Integer> {
+    private static final int NODES = 3;
+    private static final int LISTED_THREADS = 4;
+
+    @Option(names = "--java", required = true, hidden = true)
+    private String java = "";
+
+    @Option(names = "--server-classpath", required = true, hidden = true)
+    private String serverClasspath = "";
+
+    @Option(
+            names = "--threads",
+            description = "Data shards and link threads per node (default: by the cores)")
+    private int threads;
+
+    @Option(
+            names = "--rate",
+            description = "MiB per second of the bulk writer (default: ${DEFAULT-VALUE})")
+    private int rate = 30;
+
+    @Option(
+            names = "--seconds",
+            description = "Duration of each of the four phases (default: ${DEFAULT-VALUE})")
+    private int seconds = 20;
+
+    @Override
+    public Integer call() throws Exception {
+        if (rate < 1 || seconds < 1) {
+            System.err.println("--rate and --seconds must be at least 1");
+            return 2;
+        }
+        String[] settings =
+                threads == 0
+                        ? new String[0]
+                        : new String[] {
+                            "threads.data-shards=" + threads, "threads.peer-links=" + threads
+                        };
+        Path directory = Files.createTempDirectory("mainstay-bench");
+        try (MainstayBenchCluster cluster =
+                new MainstayBenchCluster(NODES, java, serverClasspath, directory, settings)) {
+            cluster.awaitBalanced();
+            try (BulkProducer bulk = new BulkProducer(cluster);
+                    SmallWriteProbes probes = new SmallWriteProbes(cluster)) {
+                // Warm-up.
+                probeBeside(bulk, probes);
+                long terms = cluster.termSum();
+                measureThreads(cluster, bulk);
+                print("beside bulk", probeBeside(bulk, probes));
+                print("idle", probes.run(seconds));
+                System.out.println("elections: " + (cluster.termSum() - terms));
+            }
+        }
+        Utils.delete(directory.toFile());
+        return 0;
+    }
+
+    private Map<String, Histogram> probeBeside(BulkProducer bulk, SmallWriteProbes probes)
+            throws Exception {
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<Map<String, Histogram>> latencies = thread.submit(() -> probes.run(seconds));
+            bulk.run(rate, seconds);
+            return latencies.get();
+        }
+    }
+
+    private static void print(String phase, Map<String, Histogram> byKind) {
+        byKind.forEach(
+                (kind, latencies) ->
+                        System.out.printf(
+                                "%-12s %-11s  p50 %6.1f ms  p99 %6.1f ms  (%d writes)%n",
+                                kind,
+                                phase,
+                                latencies.getValueAtPercentile(50) / 1e6,
+                                latencies.getValueAtPercentile(99) / 1e6,
+                                latencies.getTotalCount()));
+    }
+
+    private void measureThreads(MainstayBenchCluster cluster, BulkProducer bulk) throws Exception {
+        List<Map<ThreadId, Double>> before = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            before.add(ProcessUsage.cpuSecondsByThread(cluster.pid(node)));
+        }
+        double mib = bulk.run(rate, seconds);
+        double total = 0;
+        for (int node = 0; node < NODES; node++) {
+            total += printShares(node, cluster.pid(node), before.get(node));
+        }
+        System.out.printf(
+                "%.0f MiB/s; all nodes: %.2f cores, %.1f CPU-ms per MiB, without the JIT compiler and short-lived threads%n",
+                mib / seconds, total / seconds, total * 1_000 / mib);
+    }
+
+    /// Prints the busiest threads of a node, and returns its CPU seconds.
+    private static double printShares(int node, long pid, Map<ThreadId, Double> before)
+            throws IOException {
+        Map<ThreadId, Double> used = ProcessUsage.cpuSecondsByThread(pid);
+        used.keySet().removeIf(ThreadId::isCompiler);
+        used.replaceAll((thread, now) -> now - before.getOrDefault(thread, 0.0));
+        double total = used.values().stream().mapToDouble(Double::doubleValue).sum();
+        String busiest =
+                used.entrySet().stream()
+                        .sorted(Map.Entry.<ThreadId, Double>comparingByValue().reversed())
+                        .limit(LISTED_THREADS)
+                        .map(
+                                each ->
+                                        "%s %.0f %%"
+                                                .formatted(
+                                                        each.getKey().name(),
+                                                        100 * each.getValue() / total))
+                        .collect(Collectors.joining(", "));
+        System.out.printf("node %d: %s%n", node + 1, busiest);
+        return total;
+    }
+}
