@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests three voters on real disks, threads and sockets: one real run of what the simulation does
 /// in virtual time.
@@ -43,6 +45,8 @@ class TcpClusterTest {
 
     private final List<ClusterNode> members = new ArrayList<>();
     private int snapshotEntries = 100_000;
+
+    private volatile CompletableFuture<Void> syncsAllowed = CompletableFuture.completedFuture(null);
 
     private final class ClusterNode implements AutoCloseable {
         final TcpPeerLink link;
@@ -73,7 +77,13 @@ class TcpClusterTest {
                             new RaftGroupsConfig(
                                     id, 1, snapshotEntries, Duration.ofHours(1), 16L << 20),
                             platform,
-                            journal,
+                            new ForwardingJournal(journal) {
+                                @Override
+                                public long sync() throws IOException {
+                                    syncsAllowed.join();
+                                    return super.sync();
+                                }
+                            },
                             group -> {
                                 machines.add(new ProbeMachine());
                                 return List.of(machines.getLast());
@@ -101,6 +111,7 @@ class TcpClusterTest {
 
     @AfterEach
     void close() throws Exception {
+        syncsAllowed.complete(null);
         for (ClusterNode member : members) {
             member.close();
         }
@@ -283,5 +294,30 @@ class TcpClusterTest {
 
         endDeferral.run();
         await().atMost(LONG).until(() -> late.machines.get(1).publishedCount == applied);
+    }
+
+    @Test
+    void heartbeatsDoNotWaitForTheSyncOfAnotherGroup() throws Exception {
+        start(true);
+        ClusterNode leader = leader();
+        AtomicInteger fetches = new AtomicInteger();
+        for (ClusterNode member : members) {
+            assertThat(member.groups.awaitReady(LONG)).isTrue();
+            member.groups.awaitCaughtUp(LONG);
+            member.groups.meta().followerAcks().listen(fetches::incrementAndGet);
+        }
+
+        syncsAllowed = new CompletableFuture<>();
+        CompletableFuture<ProposalOutcome> bulk = new CompletableFuture<>();
+        leader.groups
+                .group(1)
+                .propose(SteppedNode.proposal(Durability.QUORUM_FSYNC, bulk, 1, 500_000));
+        for (ClusterNode member : members) {
+            await().atMost(LONG)
+                    .until(() -> member.journal.end() - member.journal.synced() > 500_000);
+        }
+        fetches.set(0);
+        await().atMost(LONG).until(() -> fetches.get() > VOTERS);
+        assertThat(bulk.getNow(null) instanceof ProposalOutcome.Applied).isFalse();
     }
 }
