@@ -31,7 +31,7 @@ public interface MetricRegistry {
     /// Registers histograms, in seconds.
     void histograms(Metric metric, Family<LatencyHistogram> family);
 
-    /// The current series of one metric.
+    /// All current series of one metric. It replaces an earlier family of the same name.
     @FunctionalInterface
     interface Family<T> {
 

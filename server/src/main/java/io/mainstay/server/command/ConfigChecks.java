@@ -1,6 +1,7 @@
 package io.mainstay.server.command;
 
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The `doctor` checks of the configuration: ports, addresses and TLS.
@@ -33,16 +35,12 @@ final class ConfigChecks {
             findings.add(checkPlaintext(config));
         }
         findings.add(checkConsole(config));
+        Set<Integer> ownPorts = RunningNodeProbe.openPorts(config.dataDir());
         for (HeadFactory head : config.modules().heads()) {
             if (head.isEnabled(config.values())) {
                 head.ports().stream()
                         .filter(port -> port.isEnabled(config.values()))
-                        .map(
-                                port ->
-                                        checkPort(
-                                                port.id(),
-                                                config.bind(),
-                                                port.port(config.values())))
+                        .map(port -> checkPort(config, port, ownPorts))
                         .forEach(findings::add);
             }
         }
@@ -119,6 +117,16 @@ final class ConfigChecks {
                         "Set http.enabled to true.");
     }
 
+    private static DoctorFinding checkPort(
+            NodeConfig config, HeadPort port, Set<Integer> ownPorts) {
+        int number = port.port(config.values());
+        return ownPorts.contains(number)
+                ? DoctorFinding.ok(
+                        "port-" + port.id(),
+                        config.bind() + ":" + number + " is used by the running node")
+                : checkPort(port.id(), config.bind(), number);
+    }
+
     /// @param name the port's name in the configuration
     static DoctorFinding checkPort(String name, String bind, int port) {
         String id = "port-" + name;
@@ -133,7 +141,7 @@ final class ConfigChecks {
             return DoctorFinding.warn(
                     id,
                     bind + ":" + port + " cannot be bound: " + inUse.getMessage(),
-                    "Unless this node is already running, stop the process that uses the port or set "
+                    "If it is your node, pass its --data or --config. Otherwise stop the process that uses the port or set "
                             + name
                             + ".port.");
         }

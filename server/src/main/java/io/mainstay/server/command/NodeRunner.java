@@ -44,10 +44,18 @@ final class NodeRunner {
         node.set(started);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stop));
+        Path listeners = config.dataDir().resolve(RunningNodeProbe.LISTENERS_FILE);
+        updateReadyFile(listeners, started.addresses());
         if (file != null) {
             ReadyFile.write(file, started.addresses());
-            started.watchAddresses(addresses -> updateReadyFile(file, addresses));
         }
+        started.watchAddresses(
+                addresses -> {
+                    updateReadyFile(listeners, addresses);
+                    if (file != null) {
+                        updateReadyFile(file, addresses);
+                    }
+                });
         systemd.notifyReady();
         return started.addresses();
     }

@@ -14,11 +14,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,7 +41,7 @@ final class PreflightChecks {
     private Result checkAll() {
         TlsFileValidator.findProblem(config).ifPresent(problems::add);
         DataDirectoryValidator.findProblem(config.dataDir()).ifPresent(problems::add);
-        boolean running = isRunning(config.dataDir().resolve("lock"));
+        boolean running = RunningNodeProbe.isRunning(config.dataDir());
         if (checkAddress() && !running) {
             checkPorts();
         }
@@ -54,15 +51,6 @@ final class PreflightChecks {
             problems.add("data.dir: " + unreadable.getMessage());
         }
         return new Result(List.copyOf(problems), running);
-    }
-
-    private static boolean isRunning(Path lock) {
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
-                FileLock acquired = channel.tryLock()) {
-            return acquired == null;
-        } catch (IOException noLockFile) {
-            return false;
-        }
     }
 
     private boolean checkAddress() {

@@ -45,6 +45,7 @@ final class MetricFamilies {
 
     private final PrometheusRegistry registry;
     private final int maxSeries;
+    private final Map<String, Collector> collectors = new ConcurrentHashMap<>();
     private final Map<String, Long> droppedByName = new ConcurrentHashMap<>();
 
     /// @param maxSeries the limit for each metric
@@ -65,6 +66,7 @@ final class MetricFamilies {
 
     void gauges(Metric metric, Family<Number> family) {
         register(
+                metric,
                 () -> {
                     var out = GaugeSnapshot.builder().name(name(metric)).help(metric.description());
                     for (var series : collect(metric, family, 1).entrySet()) {
@@ -80,6 +82,7 @@ final class MetricFamilies {
 
     void counters(Metric metric, Family<Number> family) {
         register(
+                metric,
                 () -> {
                     var out =
                             CounterSnapshot.builder().name(name(metric)).help(metric.description());
@@ -97,6 +100,7 @@ final class MetricFamilies {
     void histograms(Metric metric, Family<LatencyHistogram> family) {
         String name = name(metric.withUnit("seconds"));
         register(
+                metric,
                 () -> {
                     var out = HistogramSnapshot.builder().name(name).help(metric.description());
                     collect(metric, family, SERIES_PER_HISTOGRAM)
@@ -113,7 +117,12 @@ final class MetricFamilies {
                 .build();
     }
 
-    private void register(Collector collector) {
+    /// Replaces the collector of a listener that has been restarted.
+    private synchronized void register(Metric metric, Collector collector) {
+        Collector replaced = collectors.put(name(metric), collector);
+        if (replaced != null) {
+            registry.unregister(replaced);
+        }
         registry.register(collector);
     }
 

@@ -5,6 +5,9 @@ import com.sun.management.ThreadMXBean;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.common.LatencyHistogram;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.head.base.ListenerLimitMetrics;
+import io.mainstay.head.rpc.GrpcServer;
+import io.mainstay.head.web.WebServer;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftLatencies;
@@ -69,6 +72,10 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
         }
         gc.bindTo(meters);
         registerJournal(journal);
+        ListenerLimitMetrics limits = new ListenerLimitMetrics(this);
+        WebServer.registerLimits(limits);
+        GrpcServer.registerLimits(limits);
+        limits.unreadOutput();
         FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
                 .description("Bytes of old messages rewritten to free journal segments")
                 .baseUnit("bytes")

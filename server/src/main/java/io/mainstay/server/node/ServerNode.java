@@ -14,6 +14,7 @@ import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.LoginPolicies;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
@@ -56,6 +57,7 @@ import io.mainstay.server.health.NodeHealth;
 import io.mainstay.server.health.NodeMetrics;
 import io.mainstay.server.health.NodeOverview;
 import io.mainstay.server.health.NodeStatusProvider;
+import io.mainstay.server.health.PeerNodeStatsService;
 import io.mainstay.server.health.ProcessProbe;
 import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
@@ -266,6 +268,10 @@ public final class ServerNode implements StartedNode {
                         config.journal().watermarkBytes(),
                         new ProcessProbe(core.journal(), new JvmMemoryProbe()),
                         health));
+        services.register(
+                PeerNodeStats.class,
+                new PeerNodeStatsService(
+                        core, config.nodeId(), config.values().number("amqp.max-connections")));
         services.register(NodeBackup.class, backupWriter);
         services.register(Vertx.class, vertx);
         registerOutboundServices(config, core, vertx);

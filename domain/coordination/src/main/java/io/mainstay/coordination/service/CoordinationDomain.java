@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceQuota;
@@ -260,8 +261,20 @@ public final class CoordinationDomain implements Domain {
         return trees.values().stream().mapToLong(metric).sum();
     }
 
+    private List<String> usageNearLimit() {
+        long percent = 100 * treeBytes() / maxTreeBytes();
+        return percent < 90 ? List.of() : List.of(percent + " % used");
+    }
+
     @Override
     public void registerMetrics(MetricRegistry meters) {
+        context.services()
+                .get(HealthChecks.class)
+                .addNodeCheck(
+                        "znodes-near-limit",
+                        "Znodes are near their size limit, above which writes that add data are rejected",
+                        "Delete unused znodes ('mainstay znode tree /' lists them), or raise coordination.max-tree-bytes and the heap.",
+                        this::usageNearLimit);
         meters.gauge(
                 Metric.of("mainstay.coordination.znodes", "Znodes in all trees"),
                 () -> sum(tree -> tree.machine.znodeCount()));

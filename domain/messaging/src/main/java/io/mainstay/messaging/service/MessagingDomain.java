@@ -1,5 +1,7 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.BacklogTrend;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.Setting;
@@ -197,6 +199,10 @@ public final class MessagingDomain implements Domain {
                         services.get(GroupDirectory.class)::leader));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
+        Duration window = Duration.ofSeconds(context.settings().number(BacklogTrend.WINDOW.key()));
+        new QueueBacklogCheck(
+                        messaging, groups, context.platform().clock(), new BacklogTrend<>(window))
+                .register(context.services().get(HealthChecks.class));
     }
 
     /// Returns the raft groups whose nodes were all removed from the cluster.

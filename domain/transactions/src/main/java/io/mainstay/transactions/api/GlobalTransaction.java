@@ -176,6 +176,11 @@ public record GlobalTransaction(
         return activeLegs().anyMatch(BranchLeg::hadNoResult);
     }
 
+    /// Whether a call that was first attempted by that time still has no result.
+    public boolean isStalledSince(long unixMs) {
+        return activeLegs().anyMatch(leg -> leg.hadNoResult() && leg.firstAttemptMs() <= unixMs);
+    }
+
     /// Returns the error message of the first call without a result; empty if there is none.
     public String problem() {
         return activeLegs()

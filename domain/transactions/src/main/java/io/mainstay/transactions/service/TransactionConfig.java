@@ -74,7 +74,8 @@ public record TransactionConfig(
                             "ms",
                             60_000,
                             31_536_000_000L,
-                            "Retention time of ended transactions."));
+                            "Retention time of ended transactions."),
+                    StuckTransactionMonitor.STUCK_AFTER);
 
     static TransactionConfig of(SettingValues values) {
         return new TransactionConfig(

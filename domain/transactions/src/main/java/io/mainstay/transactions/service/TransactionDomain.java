@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceName;
@@ -24,6 +25,7 @@ import io.mainstay.transactions.api.StoppableBranchCaller;
 import io.mainstay.transactions.calls.HalfMessageTransactions;
 import io.mainstay.transactions.calls.QueueBranchCaller;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +124,12 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public void registerMetrics(MetricRegistry meters) {
+        long stuckSeconds = context.settings().number(StuckTransactionMonitor.STUCK_AFTER.key());
+        new StuckTransactionMonitor(
+                        transactions::openAtLeader,
+                        context.platform().clock(),
+                        Duration.ofSeconds(stuckSeconds))
+                .register(context.services().get(HealthChecks.class), meters);
         gauge(meters, "open", "Open global transactions.", Stats::open);
         gauge(
                 meters,

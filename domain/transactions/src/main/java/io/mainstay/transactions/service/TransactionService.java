@@ -62,6 +62,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs the global transactions of all namespaces on this node. Its gids are [QualifiedName]s;
 /// [NamespaceCoordinator] translates for clients, and its interface describes the methods.
@@ -547,6 +548,13 @@ final class TransactionService {
 
     RowLockService locks() {
         return locks;
+    }
+
+    /// Returns the open transactions of the raft groups that this node leads.
+    Stream<GlobalTransaction> openAtLeader() {
+        return groups.values().stream()
+                .filter(TransactionGroup::isLeader)
+                .flatMap(group -> group.view().open().stream());
     }
 
     TransactionStatsCache stats() {

@@ -95,4 +95,16 @@ public final class ConnectionLimiter {
             countByPort.merge(slot.port(), -1, Integer::sum);
         }
     }
+
+    synchronized long used() {
+        return total;
+    }
+
+    long max() {
+        return max;
+    }
+
+    synchronized long timesReached() {
+        return timesReached;
+    }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// | one and a half times the limit | grows |
 public final class UnreadOutputAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadOutputAccount.class);
-    private static final AtomicLong CLOSED_CONNECTIONS = new AtomicLong();
+    static final AtomicLong CLOSED_CONNECTIONS = new AtomicLong();
 
     static final int STALL_SECONDS = 10;
     static final int SMALL_BYTES = 64 << 10;

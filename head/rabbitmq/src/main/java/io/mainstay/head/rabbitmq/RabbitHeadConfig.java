@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.head.base.ClusterAdmin.StopCheck;
+import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.web.WebServerConfig;
 
 import java.util.concurrent.CompletionStage;
@@ -32,4 +33,5 @@ public record RabbitHeadConfig(
         long consumerTimeoutMs,
         Supplier<String> alarm,
         Supplier<RabbitNodeInfo> nodeInfo,
-        Supplier<CompletionStage<StopCheck>> stopCheck) {}
+        Supplier<CompletionStage<StopCheck>> stopCheck,
+        PeerNodeStats peers) {}

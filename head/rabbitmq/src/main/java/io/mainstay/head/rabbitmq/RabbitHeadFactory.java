@@ -11,6 +11,7 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.NodeStatus.Resources;
+import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
@@ -95,7 +96,8 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.settings().intValue("amqp.consumer-timeout-ms"),
                 context.services().get(PublishAlarm.class)::activeReason,
                 () -> nodeInfo(context, startedMs),
-                () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop());
+                () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop(),
+                context.services().get(PeerNodeStats.class));
     }
 
     private static RabbitNodeInfo nodeInfo(HeadContext context, long startedMs) {

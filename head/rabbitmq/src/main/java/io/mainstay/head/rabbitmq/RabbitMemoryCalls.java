@@ -68,13 +68,12 @@ final class RabbitMemoryCalls {
         return memory.heapCommitted() + memory.code() + memory.buffers();
     }
 
-    private static ProcessStats.Memory memory(RabbitRequest request) throws ManagementApiException {
-        RabbitNodeCalls.checkNode(request);
-        return request.services().config().nodeInfo().get().process().memory();
+    private static void showAbsolute(RabbitRequest request) {
+        RabbitClusterNodeCalls.showMemory(request, RabbitMemoryCalls::absoluteJson);
     }
 
-    private static void showAbsolute(RabbitRequest request) throws ManagementApiException {
-        request.respond(200, Map.of("memory", absoluteJson(memory(request))));
+    private static void showRelative(RabbitRequest request) {
+        RabbitClusterNodeCalls.showMemory(request, RabbitMemoryCalls::relativeJson);
     }
 
     /// Also included in a node response that is requested with `memory=true`.
@@ -90,8 +89,7 @@ final class RabbitMemoryCalls {
     }
 
     /// Reports percentages of the process's resident memory. Any non-zero category is at least 1.
-    private static void showRelative(RabbitRequest request) throws ManagementApiException {
-        ProcessStats.Memory memory = memory(request);
+    private static Map<String, Object> relativeJson(ProcessStats.Memory memory) {
         Map<String, Object> parts = new LinkedHashMap<>();
         parts.put("total", 100);
         breakdown(memory)
@@ -105,6 +103,6 @@ final class RabbitMemoryCalls {
                                             ? 0
                                             : Math.max(1, Math.round(100.0 * part / totalBytes)));
                         });
-        request.respond(200, Map.of("memory", parts));
+        return parts;
     }
 }

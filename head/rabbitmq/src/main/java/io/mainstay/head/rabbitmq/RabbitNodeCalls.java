@@ -1,6 +1,5 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
@@ -19,7 +18,7 @@ import java.util.function.ToLongFunction;
 /// send on startup.
 final class RabbitNodeCalls {
 
-    private static final List<String> EXCHANGE_TYPES =
+    static final List<String> EXCHANGE_TYPES =
             List.of(
                     "direct",
                     "fanout",
@@ -27,7 +26,6 @@ final class RabbitNodeCalls {
                     "topic",
                     "x-consistent-hash",
                     "x-delayed-message");
-    private static final List<String> MECHANISMS = List.of("PLAIN", "AMQPLAIN");
 
     private RabbitNodeCalls() {}
 
@@ -45,11 +43,11 @@ final class RabbitNodeCalls {
                         RequiredUserTag.ADMINISTRATOR,
                         RabbitNodeCalls::setClusterName),
                 ManagementRoute.get(
-                        "/api/nodes",
-                        RequiredUserTag.MONITORING,
-                        r -> r.respondList(List.of(nodeJson(r)))),
+                        "/api/nodes", RequiredUserTag.MONITORING, RabbitClusterNodeCalls::list),
                 ManagementRoute.get(
-                        "/api/nodes/{node}", RequiredUserTag.MONITORING, RabbitNodeCalls::showNode),
+                        "/api/nodes/{node}",
+                        RequiredUserTag.MONITORING,
+                        RabbitClusterNodeCalls::show),
                 ManagementRoute.get(
                         "/api/version", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::version),
                 ManagementRoute.get(
@@ -209,7 +207,7 @@ final class RabbitNodeCalls {
         return fields;
     }
 
-    private static List<Map<String, Object>> namedEntries(List<String> names) {
+    static List<Map<String, Object>> namedEntries(List<String> names) {
         List<Map<String, Object>> items = new ArrayList<>();
         for (String name : names) {
             Map<String, Object> fields = new LinkedHashMap<>();
@@ -244,82 +242,6 @@ final class RabbitNodeCalls {
         fields.put("ip", listener.host());
         fields.put("port", Integer.toString(listener.port()));
         return fields;
-    }
-
-    private static Map<String, @Nullable Object> nodeJson(RabbitRequest request) {
-        RabbitHeadConfig config = request.services().config();
-        RabbitNodeInfo info = config.nodeInfo().get();
-        int processors = Runtime.getRuntime().availableProcessors();
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("name", config.node());
-        fields.put("type", "disc");
-        fields.put("running", true);
-        fields.put("being_drained", false);
-        fields.put("os_pid", Long.toString(ProcessHandle.current().pid()));
-        putWithRate(fields, "mem_used", info.memoryUsedBytes(), request);
-        fields.put("mem_limit", info.memoryLimitBytes());
-        fields.put("mem_alarm", info.memoryAlarm());
-        putWithRate(fields, "disk_free", info.diskFreeBytes(), request);
-        fields.put("disk_free_limit", info.diskLimitBytes());
-        fields.put("disk_free_alarm", info.diskAlarm());
-        fields.put("uptime", request.services().clock().wallMs() - info.startedMs());
-        ProcessStats process = info.process();
-        fields.put("fd_total", process.maxFiles());
-        putWithRate(fields, "fd_used", process.openFiles(), request);
-        fields.put("sockets_total", info.maxClients());
-        putWithRate(
-                fields,
-                "sockets_used",
-                request.services().messaging().clients().connections().size(),
-                request);
-        fields.put("proc_total", process.maxThreads());
-        putWithRate(fields, "proc_used", process.threads(), request);
-        fields.put("mem_calculation_strategy", "allocated");
-        putWithRate(fields, "gc_num", process.gcCount(), request);
-        putWithRate(fields, "gc_bytes_reclaimed", process.collectedBytes(), request);
-        putWithRate(fields, "io_write_bytes", process.journalBytes(), request);
-        putWithRate(fields, "io_sync_count", process.syncs(), request);
-        fields.put(
-                "io_sync_avg_time",
-                process.syncs() == 0 ? 0 : process.syncNanos() / 1e6 / process.syncs());
-        fields.put("run_queue", Math.max(0, process.loadAverage()));
-        fields.put("processors", processors);
-        fields.put("rates_mode", "basic");
-        fields.put("exchange_types", namedEntries(EXCHANGE_TYPES));
-        fields.put("auth_mechanisms", namedEntries(MECHANISMS));
-        fields.put("applications", List.of());
-        fields.put("contexts", List.of());
-        fields.put("partitions", List.of());
-        fields.put("config_files", List.of());
-        fields.put("log_files", List.of());
-        fields.put("enabled_plugins", List.of());
-        fields.put("cluster_links", List.of());
-        return fields;
-    }
-
-    /// Adds a value with its rate, as RabbitMQ does for these fields.
-    private static void putWithRate(
-            Map<String, @Nullable Object> fields, String name, long value, RabbitRequest request) {
-        RabbitJsonViews.putWithRate(fields, name, value, "node", request.services());
-    }
-
-    /// Fails with 404 unless the path names this node.
-    static void checkNode(RabbitRequest request) throws ManagementApiException {
-        if (!request.pathParam("node").equals(request.services().config().node())) {
-            throw ManagementApiException.notFound();
-        }
-    }
-
-    private static void showNode(RabbitRequest request) throws ManagementApiException {
-        checkNode(request);
-        Map<String, @Nullable Object> fields = nodeJson(request);
-        if (request.flag("memory")) {
-            fields.put(
-                    "memory",
-                    RabbitMemoryCalls.absoluteJson(
-                            request.services().config().nodeInfo().get().process().memory()));
-        }
-        request.respondItem(fields);
     }
 
     private static void clusterName(RabbitRequest request) {

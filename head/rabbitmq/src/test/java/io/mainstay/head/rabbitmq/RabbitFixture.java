@@ -4,6 +4,7 @@ import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ClusterAdmin.StopCheck;
+import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.head.web.HttpEventLoops;
@@ -141,7 +142,12 @@ final class RabbitFixture implements AutoCloseable {
                         1_800_000,
                         () -> alarm,
                         this::nodeInfo,
-                        () -> CompletableFuture.completedFuture(stopCheck));
+                        () -> CompletableFuture.completedFuture(stopCheck),
+                        () ->
+                                CompletableFuture.completedFuture(
+                                        List.of(
+                                                new PeerNodeStats.Member(
+                                                        "here", true, true, false, null))));
         MessagingTotals totals = new MessagingTotals(messaging, platform.clock());
         AccessAuthenticator authenticator = new AccessAuthenticator(access, false);
         head =

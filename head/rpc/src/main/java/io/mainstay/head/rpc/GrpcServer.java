@@ -11,6 +11,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
@@ -167,5 +168,16 @@ public final class GrpcServer implements Head {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    public static void registerLimits(ListenerLimitMetrics metrics) {
+        GrpcBudget budget = GrpcBudget.SHARED;
+        metrics.connections("grpc", budget.connections());
+        metrics.connections("grpc-anonymous", budget.anonymousConnections());
+        metrics.memory("grpc", budget.loggedIn().usedBytes()::get, budget.loggedIn().maxBytes());
+        metrics.memory(
+                "grpc-anonymous",
+                budget.anonymous().usedBytes()::get,
+                budget.anonymous().maxBytes());
     }
 }

@@ -29,7 +29,9 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private static final int BYTES_PER_HEADER = 128;
 
     /// The estimated heap of the headers on all ports.
-    private static final AtomicLong TOTAL_BYTES = new AtomicLong();
+    static final AtomicLong TOTAL_BYTES = new AtomicLong();
+
+    static final long MAX_TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     private final AtomicLong totalBytes;
     private final long maxTotalBytes;
@@ -47,7 +49,7 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private int bufferBytes;
 
     IncompleteHeaderGuard() {
-        this(TOTAL_BYTES, Runtime.getRuntime().maxMemory() / 16);
+        this(TOTAL_BYTES, MAX_TOTAL_BYTES);
     }
 
     IncompleteHeaderGuard(AtomicLong totalBytes, long maxTotalBytes) {

@@ -29,7 +29,9 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
     private static final int BYTES_PER_HEADER = 128;
 
     /// The estimated heap of the waiting requests on all ports.
-    private static final AtomicLong TOTAL_BYTES = new AtomicLong();
+    static final AtomicLong TOTAL_BYTES = new AtomicLong();
+
+    static final long MAX_TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final AtomicLong totalBytes;
     private final long maxTotalBytes;
@@ -39,7 +41,7 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
     private volatile boolean isIdle = true;
 
     PipelinedRequestGuard() {
-        this(TOTAL_BYTES, Runtime.getRuntime().maxMemory() / 8);
+        this(TOTAL_BYTES, MAX_TOTAL_BYTES);
     }
 
     PipelinedRequestGuard(AtomicLong totalBytes, long maxTotalBytes) {

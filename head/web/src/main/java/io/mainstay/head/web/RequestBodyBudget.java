@@ -38,4 +38,8 @@ final class RequestBodyBudget {
     long totalBytes() {
         return totalBytes.get();
     }
+
+    long maxBytes() {
+        return maxBytes;
+    }
 }

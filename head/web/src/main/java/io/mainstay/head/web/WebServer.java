@@ -1,6 +1,7 @@
 package io.mainstay.head.web;
 
 import io.mainstay.head.base.ConnectionLimiter;
+import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.base.PendingTlsHandshake;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
@@ -345,5 +346,21 @@ public final class WebServer implements AutoCloseable {
             channel.closeFuture().addListener(_ -> handshake.end());
             return encryption;
         }
+    }
+
+    public static void registerLimits(ListenerLimitMetrics metrics) {
+        metrics.connections("http", CONNECTIONS);
+        metrics.memory(
+                "http-bodies",
+                RequestBodyBudget.SHARED::totalBytes,
+                RequestBodyBudget.SHARED.maxBytes());
+        metrics.memory(
+                "http-headers",
+                IncompleteHeaderGuard.TOTAL_BYTES::get,
+                IncompleteHeaderGuard.MAX_TOTAL_BYTES);
+        metrics.memory(
+                "http-pipelined",
+                PipelinedRequestGuard.TOTAL_BYTES::get,
+                PipelinedRequestGuard.MAX_TOTAL_BYTES);
     }
 }

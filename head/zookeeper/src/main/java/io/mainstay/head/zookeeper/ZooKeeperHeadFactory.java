@@ -245,6 +245,9 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             server.close();
             throw e;
         }
+        new ZooKeeperPrometheusMetrics(
+                        base.fourLetterCommands().serverStats(), context.platform().clock())
+                .register(context.meters());
         // With TLS, advertise no address: clients that follow it would switch to plain TCP.
         String advertisedPort = TLS.isEnabled(values) ? "" : PLAIN.id();
         ConfigZnodeUpdater config =

@@ -1,0 +1,65 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.common.BacklogTrend;
+import io.mainstay.common.HealthChecks;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.platform.Clock;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Finds the growing queues among those that this node leads. Confined to the health thread.
+record QueueBacklogCheck(
+        Messaging messaging, RaftGroups groups, Clock clock, BacklogTrend<Long> trend) {
+
+    /// A smaller backlog is normal in dead-letter and retry queues.
+    private static final long MIN_READY = 1_000;
+
+    void register(HealthChecks checks) {
+        checks.addClusterCheck(
+                "queue-backlog-growing",
+                "Queues have a backlog that has grown and is not shrinking",
+                "Start or add consumers, or check why they do not acknowledge: 'mainstay queue show NAME'. Purge or delete a queue that is no longer read.",
+                this::growingQueues);
+    }
+
+    private List<String> growingQueues() {
+        Set<Integer> led =
+                groups.hosted().stream()
+                        .filter(group -> group.status().role() == RaftGroup.Role.LEADER)
+                        .map(RaftGroup::id)
+                        .collect(Collectors.toSet());
+        List<QueueView> backlogged =
+                messaging.topology().view().vhosts().stream()
+                        .flatMap(vhost -> vhost.queues().stream())
+                        .filter(queue -> led.contains(queue.group()) && hasBacklog(queue))
+                        .toList();
+        Map<Long, Long> sizes = new HashMap<>();
+        backlogged.forEach(queue -> sizes.put(queue.id(), messaging.stats(queue).ready()));
+        trend.update(sizes, clock.nanoTime());
+        return backlogged.stream()
+                .filter(queue -> trend.isGrowing(queue.id()))
+                .map(this::describe)
+                .toList();
+    }
+
+    private boolean hasBacklog(QueueView queue) {
+        return switch (queue.type()) {
+            case CLASSIC, QUORUM -> messaging.stats(queue).ready() >= MIN_READY;
+            case STREAM, DELAYED -> false;
+        };
+    }
+
+    private String describe(QueueView queue) {
+        QueueStats stats = messaging.stats(queue);
+        return "'%s' in vhost '%s' (%d ready, %d consumers)"
+                .formatted(queue.name(), queue.vhost(), stats.ready(), stats.consumers());
+    }
+}

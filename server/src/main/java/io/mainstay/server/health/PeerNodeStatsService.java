@@ -1,0 +1,153 @@
+package io.mainstay.server.health;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.NodeStatus.Resources;
+import io.mainstay.head.base.PeerNodeStats;
+import io.mainstay.head.base.ProcessStats;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.RpcResponses;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.server.node.NodeCore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// Implements [PeerNodeStats], and serves this node's usage to the others.
+public final class PeerNodeStatsService implements PeerNodeStats {
+
+    private static final RpcMethod<Boolean, Usage> USAGE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.NODE_USAGE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.Codec.FLAG,
+                    RpcMethod.Codec.ofFields(
+                            PeerNodeStatsService::write, PeerNodeStatsService::read));
+
+    private final NodeCore core;
+    private final PeerRpc rpc;
+    private final String name;
+    private final long maxConnections;
+    private final long startedNanos;
+
+    /// @param name this node's configured name
+    public PeerNodeStatsService(NodeCore core, String name, long maxConnections) {
+        this.core = core;
+        this.name = name;
+        this.maxConnections = maxConnections;
+        this.startedNanos = core.platform().clock().nanoTime();
+        this.rpc = core.services().get(PeerRpc.class);
+        // Reads files of the operating system, which must not delay the peer link.
+        rpc.serve(
+                USAGE,
+                (_, _, done) ->
+                        core.platform()
+                                .threads()
+                                .startVirtual("node-usage", () -> done.accept(usage())));
+    }
+
+    private Usage usage() {
+        NodeStatus node = core.services().get(NodeStatus.class);
+        return new Usage(
+                ProcessHandle.current().pid(),
+                (core.platform().clock().nanoTime() - startedNanos) / 1_000_000,
+                Runtime.getRuntime().availableProcessors(),
+                core.services().get(Messaging.class).clients().connections().size(),
+                maxConnections,
+                node.resources(),
+                node.process());
+    }
+
+    @Override
+    public CompletableFuture<List<Member>> members() {
+        if (rpc.transport().others().isEmpty()
+                || core.services().get(PlacementMachine.class).placement().level()
+                        < FormatLevel.V0_3) {
+            return CompletableFuture.completedFuture(membersWith(Map.of()));
+        }
+        CompletableFuture<RpcResponses<Usage>> responses = new CompletableFuture<>();
+        rpc.callAll(USAGE, true, responses::complete);
+        return responses.thenApply(all -> membersWith(all.byNode()));
+    }
+
+    private List<Member> membersWith(Map<Integer, Usage> usages) {
+        Map<Integer, ClusterMember> others = new TreeMap<>(core.cluster().members().byNode());
+        ClusterMember self = others.remove(core.groups().nodeId());
+        List<Member> members = new ArrayList<>();
+        members.add(new Member(name, true, true, self != null && self.isDrained(), null));
+        for (ClusterMember other : others.values()) {
+            members.add(
+                    new Member(
+                            other.name(),
+                            false,
+                            core.cluster().isReachable(other.node()),
+                            other.isDrained(),
+                            usages.get(other.node())));
+        }
+        return members;
+    }
+
+    private static void write(FieldWriter out, Usage usage) {
+        out.number(usage.pid())
+                .number(usage.uptimeMs())
+                .number(usage.processors())
+                .number(usage.connections())
+                .number(usage.maxConnections());
+        Resources resources = usage.resources();
+        out.number(resources.memoryUsedBytes())
+                .number(resources.memoryLimitBytes())
+                .flag(resources.memoryLow());
+        out.number(resources.diskFreeBytes())
+                .number(resources.diskLimitBytes())
+                .flag(resources.diskLow());
+        ProcessStats process = usage.process();
+        out.number(process.openFiles())
+                .number(process.maxFiles())
+                .number(process.threads())
+                .number(process.maxThreads())
+                .number(process.loadAverage())
+                .number(process.gcCount())
+                .number(process.collectedBytes())
+                .number(process.journalBytes())
+                .number(process.syncs())
+                .number(process.syncNanos());
+        ProcessStats.Memory memory = process.memory();
+        out.number(memory.heap())
+                .number(memory.heapCommitted())
+                .number(memory.code())
+                .number(memory.buffers())
+                .number(memory.resident());
+    }
+
+    private static Usage read(FieldReader in) {
+        return new Usage(
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                new Resources(
+                        in.number(), in.number(), in.flag(), in.number(), in.number(), in.flag()),
+                new ProcessStats(
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        in.number(),
+                        new ProcessStats.Memory(
+                                in.number(), in.number(), in.number(), in.number(), in.number())));
+    }
+}
