@@ -167,3 +167,94 @@ groups:
         annotations:
           summary: "{{ $value }} transactions on {{ $labels.instance }} are parked and need an operator"
           description: "A service was unresponsive for so long that retries have stopped. List the transactions with 'mainstay transaction list --parked', and resume them with 'mainstay transaction retry --all'."
+      - alert: MainstayTransactionsStuck
+        expr: sum(mainstay_transactions_stuck) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} transactions are stuck: a branch call keeps getting no result"
+          description: "'mainstay status' names them, and 'mainstay transaction show GID' shows the call and its error. Repair that service."
+      - alert: MainstayConsumerLagGrowing
+        expr: max by (code) (mainstay_problem{code="consumer-lag-growing"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Consumer groups are falling behind"
+          description: "'mainstay status' names them. Start or add consumers, or delete a group that is no longer used."
+      - alert: MainstayQueueBacklogGrowing
+        expr: max by (code) (mainstay_problem{code="queue-backlog-growing"}) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Queues have a backlog that is not shrinking"
+          description: "'mainstay status' names them. Start or add consumers, or check why they do not acknowledge."
+      - alert: MainstayCircuitBreakerOpen
+        expr: max by (route) (max_over_time(mainstay_gateway_route_breaker_open[1m])) == 1
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "The circuit breaker of route {{ $labels.route }} keeps opening"
+          description: "'mainstay route show' names the service. Check its instances and their logs."
+      - alert: MainstayGatewayErrors
+        expr: sum by (route) (rate(mainstay_gateway_route_requests_total{status="5xx"}[5m])) / (sum by (route) (rate(mainstay_gateway_route_requests_total[5m])) > 0.1) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests to route {{ $labels.route }} fail with 5xx"
+          description: "Check the route's service: 503 means no instance or an open circuit breaker, and 504 a timeout."
+      - alert: MainstayZnodesNearLimit
+        expr: mainstay_problem{code="znodes-near-limit"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Znodes use 90 % of their size limit on {{ $labels.instance }}"
+          description: "Delete unused znodes, or raise coordination.max-tree-bytes and the heap."
+      - alert: MainstayCommitSlow
+        expr: histogram_quantile(0.99, rate(mainstay_raft_commit_duration_seconds_bucket[5m])) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One in a hundred writes takes over a second on {{ $labels.instance }}"
+          description: "Compare the fsync and replication latency on the dashboard, to tell a slow disk from a slow network or follower."
+      - alert: MainstayLoginFailures
+        expr: sum by (listener) (rate(mainstay_login_failures_total[5m])) > 0.2
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Logins on the {{ $labels.listener }} listener keep failing"
+          description: "A client has old credentials or is guessing passwords. Check the clients of that listener whose credentials changed recently."
+      - alert: MainstayProtocolErrors
+        expr: sum by (protocol) (rate(mainstay_protocol_errors_total{protocol!~"gateway|zookeeper"}[5m])) / (sum by (protocol) (rate(mainstay_protocol_requests_total{protocol!~"gateway|zookeeper"}[5m])) > 1) > 0.25
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.protocol }} requests fail"
+          description: "This includes the clients' own errors. Run 'mainstay status', then check the clients' logs."
+      - alert: MainstayListenerMemoryHigh
+        expr: mainstay_listener_memory_used_bytes / mainstay_listener_memory_limit_bytes > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "HTTP or gRPC clients hold most of the memory pool {{ $labels.pool }} on {{ $labels.instance }}"
+          description: "Look for clients that send or read slowly, or give the node more memory."
+      - alert: MainstayConnectionLimitReached
+        expr: increase(mainstay_listener_connections_limited_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has reached its limit of {{ $labels.pool }} connections"
+          description: "Look for a client that leaks connections, or give the node more memory."
+      - alert: MainstayMetricsDropped
+        expr: mainstay_metrics_dropped_series > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} omits {{ $value }} series, so sums by topic, group or route are too low"
+          description: "Delete unused consumer groups, or raise metrics.max-series."
+      # Every problem that has no alert of its own.
+      - alert: MainstayProblem
+        expr: max by (code) (mainstay_problem{code!~"backup-failed|circuit-breaker-open|clocks-differ|consumer-lag-growing|data-lost|groups-offline|link-certificate-ends|no-majority|node-away|node-impaired|outgoing-calls-paused|queue-backlog-growing|transactions-parked|transactions-stuck|under-replicated|znodes-near-limit"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster has the problem {{ $labels.code }}"
+          description: "'mainstay status' shows the details and what to do."

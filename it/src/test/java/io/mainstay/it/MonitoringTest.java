@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,17 +33,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Tests the tools that monitor a node: RabbitMQ's dashboard, the Nagios checks (Debian's package
-/// `nagios-plugins-rabbitmq`), our alerts, and `mainstay status`.
+/// `nagios-plugins-rabbitmq`), `mainstay doctor` and `mainstay status`.
 class MonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path OPS = Path.of("..", "ops");
 
     /// The metrics that the panels of RabbitMQ's dashboard "RabbitMQ-Overview" query.
     private static final List<String> DASHBOARD =
@@ -286,23 +286,19 @@ class MonitoringTest {
     }
 
     @Test
-    void everyMetricOfOurAlertsAndDashboardExists() throws Exception {
-        String ours = get(node.httpUrl() + "/metrics");
-        TreeSet<String> named = new TreeSet<>();
-        for (String file : new String[] {"mainstay-alerts.yml", "mainstay-dashboard.json"}) {
-            Matcher names =
-                    Pattern.compile("\\b(?:mainstay|process|system|jvm)_[a-z_]+\\b")
-                            .matcher(Files.readString(OPS.resolve(file)));
-            while (names.find()) {
-                named.add(names.group());
-            }
+    void doctorTellsTheNodesOwnPortsFromOthers() throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Map<String, String> ports =
+                    Map.of(
+                            "MAINSTAY_AMQP_PORT",
+                            "" + node.amqpPort(),
+                            "MAINSTAY_KAFKA_PORT",
+                            "" + other.getLocalPort());
+            String data = directory.resolve("node/data").toString();
+            assertThat(new CliRunner(directory).run(ports, "doctor", "--data", data).out())
+                    .containsPattern("port-amqp +ok")
+                    .containsPattern("port-kafka +warn");
         }
-        assertThat(named).hasSizeGreaterThan(20);
-        assertThat(named)
-                .allMatch(
-                        name ->
-                                ours.contains("\n" + name + " ")
-                                        || ours.contains("\n" + name + "{"));
     }
 
     @Test

@@ -17,7 +17,7 @@ final class MetricsReferencePage {
 
     /// The labels whose values are the same on every node.
     private static final Set<String> FIXED_LABELS =
-            Set.of("code", "end", "result", "state", "status");
+            Set.of("code", "end", "pool", "result", "state", "status");
 
     /// One metric with all its samples.
     static final class Family {
@@ -53,8 +53,6 @@ final class MetricsReferencePage {
     }
 
     static String render(Map<String, Family> node, Map<String, Family> rabbitMq) {
-        Map<String, Family> own = new TreeMap<>(node);
-        own.keySet().removeIf(name -> !name.startsWith("mainstay_"));
         return """
                 # Metrics
 
@@ -64,7 +62,20 @@ final class MetricsReferencePage {
                 ## Node metrics
 
                 `GET /metrics` on the admin port (8700) serves these, and Micrometer's `jvm_*`, `process_*` and `system_*` metrics.
-                Names that clients choose are never labels. `mainstay_traces_*` exist only while tracing is on.
+                Series by topic, group or route are [limited](../operations/monitoring.md#labels-and-cardinality).
+                `mainstay_traces_*` exist only while tracing is on.
+
+                %s
+                ## Kafka-compatible metrics
+
+                The admin port also serves the names of `kafka_exporter`. Each series comes from one node, so scrape all nodes.
+
+                %s
+                ## ZooKeeper-compatible metrics
+
+                The admin port serves these for the first tree. All but `zk_up` and `zk_server_leader` also exist without the prefix,
+                as in ZooKeeper's Prometheus provider. A cluster adds `zk_quorum_size`, and its leader `zk_learners`, `zk_followers`,
+                `zk_synced_followers` and `zk_synced_observers`.
 
                 %s
                 ## RabbitMQ-compatible metrics
@@ -74,7 +85,17 @@ final class MetricsReferencePage {
 
                 %s\
                 """
-                .formatted(table(own), table(rabbitMq));
+                .formatted(
+                        table(node, "mainstay_"),
+                        table(node, "kafka_"),
+                        table(node, "zk_"),
+                        table(rabbitMq));
+    }
+
+    private static String table(Map<String, Family> all, String prefix) {
+        Map<String, Family> selected = new TreeMap<>(all);
+        selected.keySet().removeIf(name -> !name.startsWith(prefix));
+        return table(selected);
     }
 
     private static String table(Map<String, Family> families) {

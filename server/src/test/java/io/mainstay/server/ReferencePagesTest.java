@@ -18,9 +18,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +79,7 @@ class ReferencePagesTest {
         String endpoint = "http://127.0.0.1:" + collector.getAddress().getPort();
         try (ServerNode node =
                 LoopbackNode.start(directory, Map.of("traces.otlp-endpoint", endpoint))) {
-            Map<String, Family> own = scrape(node, "http");
+            Map<String, Family> own = scrapeWithATopicAGroupAndARoute(node, endpoint);
             Map<String, Family> rabbitMq = scrape(node, "rabbitmq-metrics");
             for (Map<String, Family> families : List.of(own, rabbitMq)) {
                 assertThat(families.keySet())
@@ -88,6 +92,46 @@ class ReferencePagesTest {
         } finally {
             collector.stop(0);
         }
+    }
+
+    /// Their metrics exist only while they do.
+    private static Map<String, Family> scrapeWithATopicAGroupAndARoute(
+            ServerNode node, String upstream) throws Exception {
+        String api = node.addresses().get("http") + "/api/v1/";
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            put(client, api + "messaging/topics/t", "{}");
+            put(
+                    client,
+                    api + "gateway/routes/r",
+                    "{\"uri\": \"" + upstream + "\", \"predicates\": [\"Path=/**\"]}");
+            while (true) {
+                put(client, api + "messaging/groups/g/topics/t", "{\"to\": \"0\"}");
+                if (node.addresses().get("gateway") instanceof String gateway) {
+                    put(client, gateway, "");
+                }
+                Map<String, Family> found = scrape(node, "http");
+                if (found.containsKey("kafka_consumergroup_lag")
+                        && found.containsKey("mainstay_gateway_route_requests_total")) {
+                    // The sample may have arrived in the middle of that scrape.
+                    return scrape(node, "http");
+                }
+                assertThat(deadline - System.nanoTime())
+                        .as("time left for %s", found.keySet())
+                        .isPositive();
+                Thread.sleep(200);
+            }
+        }
+    }
+
+    private static void put(HttpClient client, String url, String json) throws Exception {
+        client.send(
+                HttpRequest.newBuilder(URI.create(url))
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .header("Content-Type", "application/json")
+                        .PUT(HttpRequest.BodyPublishers.ofString(json))
+                        .build(),
+                HttpResponse.BodyHandlers.discarding());
     }
 
     private static Map<String, Family> scrape(ServerNode node, String listener) throws IOException {
