@@ -93,6 +93,11 @@ public final class ProcessUsage {
     }
 
     /// Returns 0 if the process or thread has exited.
+    /// Returns a counter of `/proc/PID/io`, such as `write_bytes`.
+    public static long ioCounter(long pid, String name) throws IOException {
+        return readCounter(Path.of("/proc/" + pid + "/io"), name + ":");
+    }
+
     private static long readCounter(Path file, String name) throws IOException {
         try {
             for (String line : Files.readAllLines(file)) {

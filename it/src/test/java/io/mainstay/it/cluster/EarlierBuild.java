@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Builds the program at an earlier commit of this repository. A build takes minutes.
-final class EarlierBuild {
+public final class EarlierBuild {
 
     private static final Path REPOSITORY = Path.of("..");
     private static final long MINUTES = 15;
@@ -20,7 +20,7 @@ final class EarlierBuild {
     /// Builds the commit and returns its class path.
     ///
     /// @param directory receives the sources and classes
-    static String classpath(Path directory, String commit)
+    public static String classpath(Path directory, String commit)
             throws IOException, InterruptedException {
         Path sources = Files.createDirectories(directory.resolve("earlier"));
         Path archive = directory.resolve("earlier.tar");

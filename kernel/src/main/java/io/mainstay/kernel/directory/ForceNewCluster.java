@@ -13,6 +13,8 @@ import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
+import io.mainstay.kernel.group.segment.SegmentDirectory;
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
@@ -53,6 +55,7 @@ public final class ForceNewCluster {
 
     private final Platform platform;
     private final Journal journal;
+    private final SegmentStores segments;
     private final NodeIdentity identity;
     private final GroupWiring wiring = new GroupWiring(PeerLink.NONE);
     private final Map<Integer, GroupStorage> storageByGroup = new TreeMap<>();
@@ -60,6 +63,7 @@ public final class ForceNewCluster {
     private ForceNewCluster(Platform platform, Journal journal) throws IOException {
         this.platform = platform;
         this.journal = journal;
+        this.segments = new SegmentStores(platform.disk(), NodeIdentity::markSealedSegments);
         this.identity = NodeIdentity.read(platform.disk());
         Map<Integer, Journal.ReplayHandler> replays = new HashMap<>();
         for (GroupInfo group : identity.groups(false)) {
@@ -79,6 +83,7 @@ public final class ForceNewCluster {
                         platform,
                         journal,
                         wiring.newPayloadCache(),
+                        segments,
                         wiring);
         storageByGroup.put(group, storage);
         return storage;
@@ -148,11 +153,13 @@ public final class ForceNewCluster {
             if (!directory.storageByGroup.containsKey(id)) {
                 // The journal may have records of an earlier replica.
                 SnapshotStore.deleteAll(platform.disk(), id);
+                directory.segments.delete(id);
                 directory.open(id).log().resetToSnapshot(SnapshotStore.INITIAL);
             }
         }
         journal.flush();
         journal.sync();
+        directory.discardFetchedPayloads();
         NodeIdentity newIdentity =
                 directory
                         .identity
@@ -190,6 +197,21 @@ public final class ForceNewCluster {
 
     private GroupStorage meta() {
         return Check.present(storageByGroup.get(GroupKind.META.id(1)), "the storage of meta");
+    }
+
+    /// Discards the payloads that were fetched for a snapshot that was never installed.
+    private void discardFetchedPayloads() throws IOException {
+        for (GroupStorage group : storageByGroup.values()) {
+            if (group.payloads().segments().sealedEnd() > 0) {
+                SnapshotStore snapshots = group.snapshots();
+                // Verifies the checksum: a wrong address would discard live payloads.
+                long end =
+                        snapshots
+                                .readState(snapshots.latestFor(group.log().startOffset()), _ -> {})
+                                .entryBytes();
+                new SegmentDirectory(platform.disk(), group.id()).truncate(end);
+            }
+        }
     }
 
     private void makeSoleVoter(GroupStorage group, InitialVoters soleVoter) {

@@ -25,7 +25,8 @@ import java.util.zip.CRC32C;
 /// format. A wiped directory gets a new identity.
 ///
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
-///     [DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one
+///     [DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one.
+///     5 is either of them, in a directory with sealed segments
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures
 /// @param dataGroups see [RaftGroupsConfig], as for `serviceGroups`
@@ -87,6 +88,11 @@ public record NodeIdentity(
 
     /// The format of a directory that lists its data replicas.
     private static final int FORMAT_WITH_REPLICAS = 4;
+
+    private static final int FORMAT_WITH_SEGMENTS = 5;
+
+    /// Orders the updates of the file.
+    private static final Object WRITE_LOCK = new Object();
 
     public static final String FILE = "identity";
     private static final String JOINED = "joined=true";
@@ -324,7 +330,42 @@ public record NodeIdentity(
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Raises a directory's format before its first sealed segment. An earlier release would start
+    /// without those payloads. Durable on return.
+    public static void markSealedSegments(Disk disk) throws IOException {
+        synchronized (WRITE_LOCK) {
+            NodeIdentity stored = read(disk);
+            if (stored.format < FORMAT_WITH_SEGMENTS) {
+                stored.withSealedSegments().replaceFile(disk);
+            } else {
+                disk.syncDirectory("");
+            }
+        }
+    }
+
+    private NodeIdentity withSealedSegments() {
+        return new NodeIdentity(
+                FORMAT_WITH_SEGMENTS,
+                nodeId,
+                dataGroups,
+                serviceGroups,
+                clusterId,
+                directoryId,
+                joined,
+                dataFromOthers,
+                dataResetPending,
+                dataReplicas);
+    }
+
+    /// Replaces the file durably, but keeps the mark of [#markSealedSegments].
     public void write(Disk disk) throws IOException {
+        synchronized (WRITE_LOCK) {
+            boolean isMarked = exists(disk) && read(disk).format == FORMAT_WITH_SEGMENTS;
+            (isMarked ? withSealedSegments() : this).replaceFile(disk);
+        }
+    }
+
+    private void replaceFile(Disk disk) throws IOException {
         String temporary = FILE + ".tmp";
         try (Disk.File file = disk.open(temporary, true)) {
             file.truncate(0);
@@ -365,13 +406,13 @@ public record NodeIdentity(
         String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         try {
             int format = Integer.parseInt(value(text, "format"));
-            if (format > FORMAT_WITH_REPLICAS) {
+            if (format > FORMAT_WITH_SEGMENTS) {
                 throw new IOException(
                         disk.describe(FILE)
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
                                 + "; this release reads formats 1 to "
-                                + FORMAT_WITH_REPLICAS
+                                + FORMAT_WITH_SEGMENTS
                                 + ": start that release again, or restore a backup");
             }
             verifyChecksum(format, text);
@@ -385,7 +426,7 @@ public record NodeIdentity(
                     text.lines().anyMatch(JOINED::equals),
                     text.lines().anyMatch(DATA_FROM_OTHERS::equals),
                     text.lines().anyMatch(DATA_RESET_PENDING::equals),
-                    format < FORMAT_WITH_REPLICAS
+                    text.lines().noneMatch(line -> line.startsWith(DATA_REPLICAS + "="))
                             ? Collections.emptySortedMap()
                             : parseReplicas(value(text, DATA_REPLICAS)));
         } catch (IllegalArgumentException e) {

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Reads the payloads of applied commands by address. A *payload* is the part of a log entry that a
-/// state machine reads back later. A payload is written once, to the journal, and is read from
-/// there.
+/// state machine reads back later. A payload is written to the journal, and once more, to a sealed
+/// segment, if it outlives the journal's tail.
 ///
 /// An *address* is a byte position in the concatenation of all entries of a raft group, and is the
 /// same on every replica. A command receives its address when it is decoded, see
@@ -29,7 +29,7 @@ public interface PayloadStore {
     ByteBuffer read(long address, int bytes) throws IOException;
 
     /// Returns direct, unverified access to the bytes on disk, for payloads that have their own
-    /// checksum. Returns `null` if their location is unknown; use [#read] then. Any thread.
+    /// checksum. Returns `null` if their location is unknown; use [#read] then. May block.
     default @Nullable UncheckedRange unchecked(long address, int bytes) {
         return null;
     }

@@ -12,6 +12,7 @@ import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.engine.RaftSchedulerPool;
 import io.mainstay.kernel.group.engine.ReplicaChanger;
 import io.mainstay.kernel.group.proposal.CommitLinger;
+import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
@@ -187,6 +188,11 @@ public final class RaftGroups implements AutoCloseable {
 
     public RaftLatencies latencies() {
         return wiring.latencies();
+    }
+
+    /// Returns the sealed segments, which are unused until they are enabled.
+    public SegmentMaintenance segments() {
+        return schedulers.segments();
     }
 
     /// Returns the payload bytes that this process has relocated to free old journal segments.
@@ -511,6 +517,7 @@ public final class RaftGroups implements AutoCloseable {
         schedulers.all().forEach(each -> each.commitLinger.close());
         hosted.all().forEach(runner -> runner.rebuilder().close());
         hosted.all().forEach(runner -> runner.applier().close());
+        segments().stores().close();
         hosted.all().forEach(runner -> runner.group().close());
     }
 }

@@ -147,6 +147,11 @@ public interface StateMachine<C, R> {
     /// Receives the address and length of a payload.
     interface PayloadSink {
         void accept(long address, int bytes);
+
+        /// Sets the storage class of the payloads that follow, initially 0. A sealed segment holds one class,
+        /// so payloads that are released at about the same age should share one: their file is then deleted
+        /// without copying. Only a hint, which may change and may differ between replicas. Use few classes.
+        default void setStorageClass(long storageClass) {}
     }
 
     /// An immutable copy of a state.

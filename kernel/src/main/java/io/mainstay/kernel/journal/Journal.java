@@ -82,6 +82,9 @@ public interface Journal extends AutoCloseable {
     /// needs are recycled.
     void release(int group, long position);
 
+    /// Whether released segments wait to be recycled, which each [#flush] advances. Never blocks.
+    boolean hasReleasedSegments();
+
     /// Calls `replay` for each intact record in order, from the oldest retained segment. Called
     /// once, before the first append.
     ///

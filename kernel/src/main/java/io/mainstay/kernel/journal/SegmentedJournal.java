@@ -68,13 +68,13 @@ public final class SegmentedJournal implements Journal {
     private boolean replayed;
     private boolean open;
     private boolean commitBlockOpen;
-    private boolean retained;
+    private volatile boolean retained;
     private long stagedAt;
 
     /// All pages below this position have been written in full since startup.
     private long pagesWrittenBelow;
 
-    private long oldestNeededSegment = 1;
+    private volatile long oldestNeededSegment = 1;
     private long declaredOldestSegment = 1;
     private long declaredAt;
     private volatile long end;
@@ -263,10 +263,14 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
+    private boolean canDeclareOldestSegment() {
+        return oldestNeededSegment > declaredOldestSegment && declaredAt <= synced;
+    }
+
     private void openCommitBlock() throws IOException {
         commitBlockOpen = true;
         recycle();
-        boolean declares = oldestNeededSegment > declaredOldestSegment && declaredAt <= synced;
+        boolean declares = canDeclareOldestSegment();
         write(RecordType.SYNC_MARK, 0, synced, oldestNeededSegment, 0, NO_PAYLOAD.duplicate());
         if (declares) {
             declaredOldestSegment = oldestNeededSegment;
@@ -385,11 +389,16 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public synchronized void flush() {
-        if (stagedAt == end && !commitBlockOpen) {
+        if (stagedAt == end && !commitBlockOpen && !(open && !failed && hasReleasedSegments())) {
             return;
         }
         throwIfFailed();
         try {
+            // An idle journal must not wait for an append to free its segments.
+            recycle();
+            if (!commitBlockOpen && canDeclareOldestSegment() && fits(RecordFormat.HEADER_BYTES)) {
+                openCommitBlock();
+            }
             writeStaged();
             commitBlockOpen = false;
         } catch (IOException e) {
@@ -477,6 +486,11 @@ public final class SegmentedJournal implements Journal {
     @Override
     public synchronized void retainSegments(boolean keep) {
         retained = keep;
+    }
+
+    @Override
+    public boolean hasReleasedSegments() {
+        return !retained && segments.firstKey() < oldestNeededSegment;
     }
 
     /// Recycles the segments that the last durable sync mark no longer needs.

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.journal;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The result of a [JournalVerifier] run.
 ///
@@ -41,4 +42,19 @@ public record VerifyReport(
 
     /// @param bytes the size of the records, including headers and padding
     public record GroupCount(int group, long records, long batches, long bytes, long lastOffset) {}
+
+    /// Returns this report with the corruptions of other files added.
+    public VerifyReport with(List<Corruption> others) {
+        return new VerifyReport(
+                segments,
+                segmentBytes,
+                firstPosition,
+                end,
+                durableBelow,
+                cleanStop,
+                records,
+                tailBytes,
+                Stream.concat(corruptions.stream(), others.stream()).toList(),
+                groups);
+    }
 }

@@ -132,4 +132,9 @@ class ForwardingJournal implements Journal {
     public long endOf(int group) {
         return journal.endOf(group);
     }
+
+    @Override
+    public boolean hasReleasedSegments() {
+        return journal.hasReleasedSegments();
+    }
 }

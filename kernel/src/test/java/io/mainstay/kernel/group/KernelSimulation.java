@@ -138,6 +138,7 @@ public final class KernelSimulation {
         scheduleFault(mix.throwMs, this::injectException);
         scheduleFault(mix.disconnectMs, network::dropConnections);
         scheduleFault(mix.votersMs, this::changeVoters);
+        scheduleFault(mix.bitRotMs, () -> node(1).segments.corruptOne(random));
         scheduleFault(
                 4_000,
                 () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
@@ -319,11 +320,12 @@ public final class KernelSimulation {
                         nodeLoss.isLost(member.id)
                                 || member.group(0).largeCommands().reservedBytes() == 0;
             }
+            all &= !node(1).segments.hasCorruption();
             all &= mix.replicaMoveMs == 0 || replicaMoves.isComplete();
             if (all && (mix.nodeLossMs == 0 || nodeLoss.isReplaced()) && workload.isSettled()) {
                 members.stream()
                         .filter(member -> !nodeLoss.isLost(member.id))
-                        .forEach(SimNode::checkPayloads);
+                        .forEach(member -> member.checkPayloads(true));
                 return;
             }
         }

@@ -20,6 +20,9 @@ import java.util.zip.CRC32C;
 /// ```
 public final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long> {
 
+    /// The storage class of a payload is its number modulo this.
+    public static final int STORAGE_CLASSES = 3;
+
     private final TreeMap<Long, Item> items = new TreeMap<>();
 
     private record Item(long address, int bytes, int crc) {}
@@ -96,11 +99,14 @@ public final class PayloadMachine implements StateMachine<PayloadMachine.Command
 
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
-        for (Item item : items.values()) {
-            if (PayloadStore.mayReach(item.address, item.bytes, from) && item.address < to) {
-                sink.accept(item.address, item.bytes);
-            }
-        }
+        items.forEach(
+                (number, item) -> {
+                    if (PayloadStore.mayReach(item.address, item.bytes, from)
+                            && item.address < to) {
+                        sink.setStorageClass(number % STORAGE_CLASSES);
+                        sink.accept(item.address, item.bytes);
+                    }
+                });
     }
 
     @Override

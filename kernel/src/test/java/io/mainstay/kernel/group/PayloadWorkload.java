@@ -7,7 +7,15 @@ import java.util.random.RandomGenerator;
 /// A workload whose payloads are read again, some long after newer ones were released.
 final class PayloadWorkload implements SimWorkload {
 
-    private static final int MAX_RETAINED = 10;
+    private final int maxRetained;
+
+    PayloadWorkload() {
+        this(10);
+    }
+
+    PayloadWorkload(int maxRetained) {
+        this.maxRetained = maxRetained;
+    }
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -19,7 +27,7 @@ final class PayloadWorkload implements SimWorkload {
         int max = random.nextInt(8) == 0 ? 6_000 : 400;
         byte[] body = new byte[1 + random.nextInt(max)];
         random.nextBytes(body);
-        ByteBuffer bytes = PayloadMachine.put(number, MAX_RETAINED, body);
+        ByteBuffer bytes = PayloadMachine.put(number, maxRetained, body);
         return new Command(MachineId.QUEUES, 1, bytes);
     }
 

@@ -240,6 +240,36 @@ public final class PlantedBugs {
         return recordsLost(RecordType.BODIES, 3);
     }
 
+    static PlantedBug segmentDirectoryNotSynced() {
+        return new PlantedBug() {
+            @Override
+            public Disk disk(Disk intact) {
+                return new ForwardingDisk(intact) {
+                    @Override
+                    public void syncDirectory(String directory) throws IOException {
+                        if (!directory.startsWith("segments/")) {
+                            super.syncDirectory(directory);
+                        }
+                    }
+                };
+            }
+        };
+    }
+
+    static PlantedBug segmentsNotHeld() {
+        return new PlantedBug() {
+            @Override
+            HoldRules rules() {
+                return new HoldRules() {
+                    @Override
+                    public long segmentSyncPosition(long journalEnd) {
+                        return 0;
+                    }
+                };
+            }
+        };
+    }
+
     static PlantedBug truncationNotWritten() {
         return recordsLost(RecordType.TRUNCATE, 1);
     }

@@ -198,10 +198,22 @@ class PlantedBugsTest {
         APPLIED_TWICE_AFTER_RESTART(
                 10, PlantedBugsTest::restarts, PlantedBugs::appliedTwiceAfterRestart),
         DISK_THAT_LIES(20, FaultMix::allFaults, PlantedBugs::diskThatLies),
-        RELOCATED_PAYLOADS_SOMETIMES_LOST(
+        SEGMENT_DIRECTORY_NOT_SYNCED(
                 10,
                 1,
                 FaultMix::allFaults,
+                PlantedBugs::segmentDirectoryNotSynced,
+                PayloadWorkload::new),
+        SEGMENTS_NOT_HELD(
+                60,
+                1,
+                () -> FaultMix.allFaultsWith(SegmentSimulationTest::unsyncedReleases),
+                PlantedBugs::segmentsNotHeld,
+                () -> new PayloadWorkload(40)),
+        RELOCATED_PAYLOADS_SOMETIMES_LOST(
+                10,
+                1,
+                () -> FaultMix.allFaults().withoutSealing(),
                 PlantedBugs::relocatedPayloadsSometimesLost,
                 PayloadWorkload::new);
 

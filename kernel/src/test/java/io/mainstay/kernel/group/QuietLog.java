@@ -15,7 +15,7 @@ public final class QuietLog implements AutoCloseable {
     private static int running;
     private static Level before = Level.INFO;
 
-    QuietLog() {
+    public QuietLog() {
         synchronized (QuietLog.class) {
             if (running++ == 0) {
                 Logger root = root();

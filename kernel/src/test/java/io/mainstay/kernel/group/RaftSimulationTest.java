@@ -186,7 +186,7 @@ class RaftSimulationTest {
                         "kernel RaftSimulationTest#soleVoterNeverLosesRelocatedPayloads",
                         5,
                         1,
-                        RaftSimulationTest::manyPowerCuts,
+                        () -> manyPowerCuts().withoutSealing(),
                         PayloadWorkload::new,
                         PlantedBug.NONE);
         assertThat(total.relocatedBytes).isPositive();
@@ -199,7 +199,7 @@ class RaftSimulationTest {
                         "kernel RaftSimulationTest#votersNeverLoseRelocatedPayloads",
                         3,
                         3,
-                        FaultMix::allFaults,
+                        () -> FaultMix.allFaults().withoutSealing(),
                         PayloadWorkload::new,
                         PlantedBug.NONE);
         assertThat(total.relocatedBytes).isPositive();

@@ -34,6 +34,8 @@ public final class SimChecker {
         long thrown;
         long rebuilds;
         long relocatedBytes;
+        long sealedBytes;
+        long segmentRepairs;
         long large;
         long largeForwarded;
 
@@ -60,6 +62,8 @@ public final class SimChecker {
             thrown += other.thrown;
             rebuilds += other.rebuilds;
             relocatedBytes += other.relocatedBytes;
+            sealedBytes += other.sealedBytes;
+            segmentRepairs += other.segmentRepairs;
             large += other.large;
             largeForwarded += other.largeForwarded;
         }

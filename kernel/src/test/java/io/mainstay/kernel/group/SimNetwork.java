@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.snapshot.SnapshotServer;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.PeerLink;
@@ -120,8 +119,8 @@ final class SimNetwork {
         return new BulkLink() {
             @Override
             public CompletionStage<ByteBuffer> request(int to, ByteBuffer request) {
-                if (request.get(request.position()) == SnapshotServer.REPAIR) {
-                    // A repair request blocks its caller, and the single-threaded simulation could
+                if (SimSegments.isBlockingRepair(request)) {
+                    // Such a request blocks its caller, and the single-threaded simulation could
                     // not respond meanwhile. So respond that the peer has no payloads.
                     return CompletableFuture.completedFuture(ByteBuffer.allocate(Long.BYTES));
                 }

@@ -15,6 +15,7 @@ import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.sealing.SegmentPolicy;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.HoldRules;
@@ -55,6 +56,7 @@ public final class SimNode {
     /// The fault injector of each group.
     final List<FaultInjector> faultInjectors = new ArrayList<>();
 
+    final SimSegments segments;
     boolean up;
     int incarnation;
     PeerLink.@Nullable Receiver receiver;
@@ -86,6 +88,7 @@ public final class SimNode {
     SimNode(int id, KernelSimulation simulation, RandomGenerator random) {
         this.id = id;
         this.simulation = simulation;
+        this.segments = new SimSegments(id, disk, simulation);
         this.scheduler = simulation.scheduler;
         this.random = random;
         this.clock =
@@ -159,6 +162,7 @@ public final class SimNode {
                         journal,
                         group -> machines(host, plant, group.id()),
                         new Wiring(simulation.network.linkOf(this)));
+        segments.onStarted(groups.segments());
         up = true;
         syncDue = false;
         shards.clear();
@@ -210,14 +214,24 @@ public final class SimNode {
         return new CheckedMachine<>(machine, simulation.checker, this, group);
     }
 
-    /// Checks that a leader can read every live payload, with the original content.
     void checkPayloads() {
+        checkPayloads(false);
+    }
+
+    /// Checks that a leader can read every live payload, with the original content.
+    ///
+    /// @param isCaughtUp whether followers must have them too
+    void checkPayloads(boolean isCaughtUp) {
+        segments.count(groups.segments().stats());
+        if (segments.hasCorruption()) {
+            return;
+        }
         for (int group = 0; group < payloadMachines.length; group++) {
             boolean has = !installedSnapshot[group] || GroupKind.DATA.has(group);
             if (payloadMachines[group] != null
                     && has
                     && hosts(group)
-                    && group(group).activeLeaderTerm() >= 0) {
+                    && (isCaughtUp || group(group).activeLeaderTerm() >= 0)) {
                 payloadMachines[group].check(
                         group(group).payloads(), "group %d of node %d".formatted(group, id));
             }
@@ -464,6 +478,11 @@ public final class SimNode {
         @Override
         public boolean isStandalone() {
             return simulation.nodes == 1;
+        }
+
+        @Override
+        public SegmentPolicy segmentPolicy(RaftGroupsConfig config) {
+            return SimSegments.policy(config);
         }
 
         @Override

@@ -46,6 +46,9 @@ public final class SteppedNode {
     /// Whether its threads behave as on a node without peers.
     public boolean standalone = true;
 
+    /// Whether the format level allows sealed segments.
+    public boolean sealing;
+
     public SteppedNode() throws IOException {
         this(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 5);
     }
@@ -85,6 +88,7 @@ public final class SteppedNode {
                             return List.of(machines.getLast(), payloadMachines.getLast());
                         },
                         new Wiring());
+        groups.segments().stores().enableWhen(() -> sealing);
         for (int i = 0; i < 1_000 && !leadsAllGroups(); i++) {
             clock.advance(Duration.ofMillis(10));
             iterate();

@@ -4,6 +4,8 @@ import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.segment.SegmentDirectory;
+import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 
 import java.io.IOException;
@@ -51,6 +53,7 @@ final class BackupFileCopier {
     private final Path directory;
     private final IntPredicate includes;
     private final Set<String> copied = new HashSet<>();
+    private final Set<Integer> verifiedGroups = new HashSet<>();
 
     /// @param includes selects the files by their raft group, or by [#NO_GROUP]
     BackupFileCopier(Path directory, IntPredicate includes) {
@@ -94,9 +97,26 @@ final class BackupFileCopier {
     /// needed, because a newer file has replaced it.
     void copyNewFiles(BackupFrameSink to) throws IOException {
         for (String name : fileNames()) {
+            if (SegmentDirectory.contains(name)
+                    && groupOf(name) != NO_GROUP
+                    && verifiedGroups.add(groupOf(name))) {
+                copySegments(groupOf(name), to);
+            }
             if (copied.add(name)) {
                 copy(name, to);
             }
+        }
+    }
+
+    /// Verifies each sealed segment just before its copy, so that the disk reads it once.
+    private void copySegments(int group, BackupFrameSink to) throws IOException {
+        for (var file :
+                new SegmentDirectory(RealPlatform.at(directory).disk(), group)
+                        .fileChecks()
+                        .entrySet()) {
+            file.getValue().run();
+            copied.add(file.getKey());
+            copy(file.getKey(), to);
         }
     }
 

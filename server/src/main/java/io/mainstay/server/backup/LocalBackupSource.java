@@ -27,6 +27,7 @@ final class LocalBackupSource implements BackupSource {
     private final ReplicaExporter exporter;
     private final List<RaftGroup> replicas = new ArrayList<>();
     private final Closeable pin;
+    private final long sealedBytes;
 
     /// Ends the deferral of each replica's snapshot installs, by group.
     private final Map<Integer, Runnable> deferrals = new HashMap<>();
@@ -36,6 +37,7 @@ final class LocalBackupSource implements BackupSource {
         this.exporter = exporter;
         SnapshotLoadPolicy.requireLoaded(groups);
         this.pin = groups.pinFiles();
+        this.sealedBytes = groups.segments().bytes();
         for (int id : exporter.groups()) {
             RaftGroup replica = groups.find(id);
             if (replica == null) {
@@ -54,7 +56,7 @@ final class LocalBackupSource implements BackupSource {
         return new Size(
                 journal.segmentBytes(),
                 exporter.identity() != null
-                        ? (long) journal.segments() * journal.segmentBytes()
+                        ? (long) journal.segments() * journal.segmentBytes() + sealedBytes
                         : replicas.stream().mapToLong(each -> each.size().storedBytes()).sum());
     }
 

@@ -5,9 +5,11 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
+import io.mainstay.kernel.group.segment.SegmentDirectory;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.kernel.journal.VerifyReport;
+import io.mainstay.platform.Disk;
 import io.mainstay.platform.real.FileDisk;
 import io.mainstay.server.config.NodeConfig;
 
@@ -22,7 +24,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
@@ -91,7 +95,7 @@ public final class JournalCommand {
                                 + " does not exist: pass the same --data as for 'mainstay start'.");
             }
             try {
-                VerifyReport report = JournalVerifier.verify(new FileDisk(data));
+                VerifyReport report = inspect(new FileDisk(data));
                 CommandSpec present = spec;
                 if (present != null) {
                     PrintWriter out = present.commandLine().getOut();
@@ -107,6 +111,10 @@ public final class JournalCommand {
                 throw new CliException(
                         ExitCode.FAILED, "Cannot read the journal: " + e.getMessage(), e);
             }
+        }
+
+        VerifyReport inspect(Disk disk) throws IOException {
+            return JournalVerifier.verify(disk);
         }
 
         abstract void print(VerifyReport report, PrintWriter out);
@@ -153,10 +161,27 @@ public final class JournalCommand {
     /// `mainstay journal verify`
     @Command(
             name = "verify",
-            description = "Reads every record; exit code 1 if durable data is corrupt.",
+            description =
+                    "Reads every record and sealed segment; exit code 1 if durable data is corrupt.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal verify --data mainstay-data"})
     static final class Verify extends JournalSubcommand {
+        @Override
+        VerifyReport inspect(Disk disk) throws IOException {
+            VerifyReport journal = super.inspect(disk);
+            List<VerifyReport.Corruption> sealed = new ArrayList<>();
+            // Each hosted group has at least its election state in the journal.
+            for (VerifyReport.GroupCount group : journal.groups()) {
+                new SegmentDirectory(disk, group.group())
+                        .verify()
+                        .forEach(
+                                (file, error) ->
+                                        sealed.add(
+                                                new VerifyReport.Corruption(file, 0, 0, 0, error)));
+            }
+            return journal.with(sealed);
+        }
+
         @Override
         void print(VerifyReport report, PrintWriter out) {
             if (report.isIntact()) {

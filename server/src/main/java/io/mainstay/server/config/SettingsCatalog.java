@@ -312,6 +312,22 @@ public final class SettingsCatalog {
                         0,
                         1024 * GIB,
                         "Free disk space below which writes are rejected."));
+        to.add(
+                Setting.number(
+                        "disk.scrub-bytes-per-second",
+                        "8MiB",
+                        "bytes",
+                        0,
+                        GIB,
+                        "Maximum rate at which the scrub reads sealed segments to find corruption; 0 turns it off."));
+        to.add(
+                Setting.number(
+                        "disk.scrub-interval-seconds",
+                        "86400",
+                        "seconds",
+                        1,
+                        365 * 86_400,
+                        "Minimum time between the starts of two passes of the scrub."));
     }
 
     private static void addBackupSettings(List<Setting> to) {

@@ -14,7 +14,7 @@ import java.lang.management.OperatingSystemMXBean;
 /// queues, topics and transactions.
 ///
 /// @param freeBytes the free space on the data directory's disk; -1 if unknown
-/// @param journalBytes the size of the node's journal, which contains its data replicas
+/// @param journalBytes the size of the node's journal and sealed segments, which contain its data replicas
 /// @param busyPercent the one-minute load average as a percentage of the CPU count; above 100, work
 ///     is queuing. 0 if the system does not report it
 /// @param acceptsReplicas whether the node may host data replicas
@@ -24,7 +24,8 @@ public record NodeCapacity(
     /// Used for a node of an earlier release.
     public static final NodeCapacity UNKNOWN = new NodeCapacity(-1, 0, 0, false);
 
-    public static NodeCapacity of(Disk disk, Journal journal, boolean acceptsReplicas) {
+    public static NodeCapacity of(
+            Disk disk, Journal journal, long sealedBytes, boolean acceptsReplicas) {
         long free;
         try {
             free = disk.usableBytes();
@@ -36,7 +37,7 @@ public record NodeCapacity(
         double load = Math.max(0, system.getSystemLoadAverage());
         return new NodeCapacity(
                 free,
-                (long) journalStats.segments() * journalStats.segmentBytes(),
+                (long) journalStats.segments() * journalStats.segmentBytes() + sealedBytes,
                 (int) Math.round(100 * load / system.getAvailableProcessors()),
                 acceptsReplicas);
     }

@@ -224,6 +224,13 @@ public record NodeCore(
         cluster.connect(groups);
         groups.setCommitDelay(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
+        groups.segments()
+                .stores()
+                .enableWhen(() -> placement.placement().level() >= FormatLevel.V0_3);
+        groups.segments()
+                .configureScrub(
+                        config.values().number("disk.scrub-bytes-per-second"),
+                        Duration.ofSeconds(config.values().number("disk.scrub-interval-seconds")));
         groups.start();
         NodeCore core =
                 new NodeCore(

@@ -61,6 +61,7 @@ import io.mainstay.server.health.PeerNodeStatsService;
 import io.mainstay.server.health.ProcessProbe;
 import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
+import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.trace.NodeTracing;
 import io.vertx.core.Vertx;
@@ -168,6 +169,8 @@ public final class ServerNode implements StartedNode {
                         core.journal(),
                         config.values().intValue("metrics.max-series"));
         parts.add(metrics);
+        SegmentMonitor.register(
+                core.groups().segments()::stats, metrics, core.services().get(HealthChecks.class));
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
         if (tracing != null) {
             metrics.registerTracing(tracing);
@@ -223,6 +226,7 @@ public final class ServerNode implements StartedNode {
                                 NodeCapacity.of(
                                         core.platform().disk(),
                                         core.journal(),
+                                        core.groups().segments().bytes(),
                                         config.values().isOn("cluster.replicas")),
                         vitals::impairedNodes,
                         replication::intent);

@@ -5,6 +5,7 @@ import io.mainstay.head.gateway.GatewayFormats;
 import io.mainstay.kernel.cluster.JoinFormats;
 import io.mainstay.kernel.group.LargeCommandFormats;
 import io.mainstay.kernel.group.RaftFormats;
+import io.mainstay.kernel.group.SegmentFormats;
 import io.mainstay.kernel.group.SnapshotTransferFormats;
 import io.mainstay.kernel.peer.LinkFormats;
 import io.mainstay.kernel.peer.PeerFileFormats;
@@ -38,6 +39,7 @@ final class PeerCatalog {
         all.addAll(JoinFormats.all());
         all.addAll(RaftFormats.ALL);
         all.addAll(SnapshotTransferFormats.ALL);
+        all.addAll(SegmentFormats.ALL);
         all.addAll(LargeCommandFormats.ALL);
         all.addAll(SessionFormats.ALL);
         all.addAll(CoordinationFormats.ALL);

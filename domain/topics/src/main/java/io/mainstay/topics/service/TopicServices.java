@@ -7,6 +7,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
+import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ProducerTransactionRpcs;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
@@ -15,6 +16,7 @@ import io.mainstay.topics.state.SharesMachine;
 
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The replicated services of this domain in the data raft groups.
 record TopicServices(
@@ -26,12 +28,18 @@ record TopicServices(
     private static final long MAX_PENDING_TRANSACTION_BYTES = 8L << 20;
 
     /// @param indexFiles creates the store for the partition indexes of a group
-    static TopicServices create(Function<GroupInfo, BlockStore> indexFiles) {
+    static TopicServices create(
+            Function<GroupInfo, BlockStore> indexFiles, Supplier<TopicsView> topics) {
         return new TopicServices(
                 ReplicatedService.builder(
                                 MachineId.LOGS,
                                 GroupInfo::isData,
-                                group -> new PartitionsMachine(indexFiles.apply(group)))
+                                group ->
+                                        new PartitionsMachine(
+                                                indexFiles.apply(group),
+                                                id ->
+                                                        TopicStorageClass.of(
+                                                                topics.get().topicOf(id))))
                         .query(PartitionRpcs.OFFSETS)
                         .build(),
                 ReplicatedService.builder(

@@ -79,8 +79,8 @@ public final class TopicsDomain implements Domain {
         context.dataGroups().setConstraints(topics::constraints);
         this.data =
                 TopicServices.create(
-                        group ->
-                                new FileBlockStore(context.platform(), indexDirectory(group.id())));
+                        group -> new FileBlockStore(context.platform(), indexDirectory(group.id())),
+                        topics::view);
     }
 
     /// @param limits creates the limits from the node's services, which are registered only later

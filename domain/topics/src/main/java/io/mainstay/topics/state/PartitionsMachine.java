@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -47,6 +48,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     private static final Stored DONE = new Stored(-1, -1);
 
     private final BlockStore store;
+    private final LongUnaryOperator storageClasses;
     private final TreeMap<Long, PartitionState> partitions = new TreeMap<>();
     private final TreeSet<Long> changed = new TreeSet<>();
     private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
@@ -54,6 +56,12 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
 
     /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {
+        this(store, _ -> 0);
+    }
+
+    /// @param storageClasses returns the [storage class][PayloadSink#setStorageClass] of a partition id
+    public PartitionsMachine(BlockStore store, LongUnaryOperator storageClasses) {
+        this.storageClasses = storageClasses;
         this.store = store;
     }
 
@@ -126,9 +134,11 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
 
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
-        for (PartitionState partition : partitions.values()) {
-            partition.forEachPayload(from, to, sink);
-        }
+        partitions.forEach(
+                (id, partition) -> {
+                    sink.setStorageClass(storageClasses.applyAsLong(id));
+                    partition.forEachPayload(from, to, sink);
+                });
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
@@ -48,7 +49,8 @@ final class SimulatedBroker {
 
     final SimHost host;
     final TopicsMachine topics = new TopicsMachine(() -> new SlotMap(DATA_GROUPS));
-    private final TopicServices data = TopicServices.create(_ -> BlockStore.NONE);
+    private final TopicServices data =
+            TopicServices.create(_ -> BlockStore.NONE, () -> TopicsView.NONE);
     final Map<Integer, PartitionsMachine> partitions =
             data.partitions().perReplica(Replica::machine);
     TopicStoreService topicStore;

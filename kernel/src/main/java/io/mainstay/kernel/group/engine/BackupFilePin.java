@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.journal.Journal;
 
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,14 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Pins the files of a running node, so that backups can copy them. While they are
 /// pinned, no snapshot starts, so every file that a snapshot refers to remains valid. The journal
-/// deletes no segment either.
+/// deletes no segment either, and the sealed segments do not change.
 ///
 /// A snapshot that was already in progress may still complete, with all its files, and replace the
 /// previous one.
 final class BackupFilePin {
 
     private final Journal journal;
+    private final SegmentStores segments;
     private final List<RaftScheduler> schedulers;
 
     /// The activity that has exclusive use of the files, or null.
@@ -29,7 +31,8 @@ final class BackupFilePin {
     /// The number of backups. Guarded by this object.
     private int pins;
 
-    BackupFilePin(Journal journal, List<RaftScheduler> schedulers) {
+    BackupFilePin(Journal journal, SegmentStores segments, List<RaftScheduler> schedulers) {
+        this.segments = segments;
         this.journal = journal;
         this.schedulers = schedulers;
     }
@@ -62,6 +65,7 @@ final class BackupFilePin {
             // Also waits for every iteration that has seen the old value.
             schedulers.forEach(each -> each.applySignal.runExclusively(() -> pinned = true));
             journal.retainSegments(true);
+            segments.setPinned(true);
         }
         pins++;
         AtomicBoolean open = new AtomicBoolean(true);
@@ -75,6 +79,7 @@ final class BackupFilePin {
     private synchronized void unpin() {
         if (--pins == 0) {
             journal.retainSegments(false);
+            segments.setPinned(false);
             pinned = false;
             release();
         }

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -16,6 +17,9 @@ import io.mainstay.kernel.group.payload.RelocationStep;
 import io.mainstay.kernel.group.proposal.OutcomeListener;
 import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
 import io.mainstay.kernel.group.replica.StateMachineSet;
+import io.mainstay.kernel.group.sealing.LivePayload;
+import io.mainstay.kernel.group.sealing.SealingSource;
+import io.mainstay.kernel.group.sealing.SegmentTransfer;
 import io.mainstay.kernel.group.snapshot.SnapshotListener;
 import io.mainstay.kernel.group.snapshot.SnapshotScheduler;
 import io.mainstay.kernel.group.snapshot.SnapshotSource;
@@ -43,7 +47,7 @@ import java.util.Map;
 /// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
 /// of the disk. The exception is [io.mainstay.kernel.group.Durability#LEADER_MEMORY] on a sole
 /// voter: such an entry is applied unsynced unless an earlier entry waits for a sync.
-public final class GroupApplier implements RelocationSource, SnapshotSource {
+public final class GroupApplier implements RelocationSource, SealingSource, SnapshotSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
 
@@ -439,7 +443,9 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
 
     @Override
     public long oldestPayloadPosition(long fallback) {
-        return stopped || group.isFenced() ? fallback : payloads.oldestPosition(fallback);
+        return stopped || group.isFenced() || payloads.segments().isEnabled()
+                ? fallback
+                : payloads.oldestPosition(fallback);
     }
 
     @Override
@@ -468,6 +474,45 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
             group.fence("planning a payload relocation", e);
             return RelocationStep.NOT_NOW;
         }
+    }
+
+    @Override
+    public LocalGroup owner() {
+        return group;
+    }
+
+    @Override
+    public JournalPayloadStore payloads() {
+        return payloads;
+    }
+
+    @Override
+    public boolean hasValidState() {
+        return !stopped && !group.isFenced() && group.newerFormat() == null;
+    }
+
+    @Override
+    public long appliedOffset() {
+        return nextOffset - 1;
+    }
+
+    @Override
+    public long payloadsNeededFrom() {
+        return machines.payloadsNeededFrom();
+    }
+
+    @Override
+    public List<LivePayload> localPayloads(long from, long to) {
+        Check.that(to <= entryBytes, "address %d is not applied yet", to);
+        return LivePayload.collect(from, to, machines, group.largeCommands());
+    }
+
+    @Override
+    public SegmentTransfer.@Nullable Selection selectForSegments(long from, long to, long span) {
+        if (!hasValidState() || log.positionAfter(nextOffset - 1) > group.journal.synced()) {
+            return null;
+        }
+        return SegmentTransfer.select(this, from, to, span, !group.isActiveLeader());
     }
 
     private LivePayloads livePayloadsIn(long from, long to) {

@@ -482,7 +482,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 return;
             }
             deleteLogBefore(snapshots.latestFor(group.snapshotOffset));
-        } else if (group.log.isEmpty()) {
+        } else if (group.log.isEmpty() || retainedFrom == 0) {
+            // After a start, nothing can be released until these records are rewritten.
             group.log.writeStartRecord();
             store.rewrite();
             scheduleRelease(before);

@@ -65,6 +65,7 @@ record GroupFactory(
                 platform,
                 journal,
                 payloadCache,
+                schedulers.segments().stores(),
                 wiring);
     }
 
@@ -129,6 +130,7 @@ record GroupFactory(
                         storage.snapshots(),
                         wiring.link().bulk(),
                         platform.threads(),
+                        schedulers.segments(),
                         snapshotFetchInFlight);
         EngineClock time =
                 new EngineClock(

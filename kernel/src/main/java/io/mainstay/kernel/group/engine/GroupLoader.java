@@ -99,6 +99,7 @@ public final class GroupLoader {
         for (GroupInfo group : identity.groups(config.nodeLocalGroups())) {
             if (identity.dataResetPending() && group.kind() == GroupKind.DATA) {
                 SnapshotStore.deleteAll(platform.disk(), group.id());
+                schedulers.segments().stores().delete(group.id());
             }
             GroupStorage created = factory.newStorage(group.id());
             storage.put(group.id(), created);
@@ -117,6 +118,7 @@ public final class GroupLoader {
                 replay.unhostedGroups().stream().filter(GroupKind::isKnown).toList();
         for (int removedId : removedGroupIds) {
             SnapshotStore.deleteAll(platform.disk(), removedId);
+            schedulers.segments().stores().delete(removedId);
             journal.release(removedId, journal.end());
         }
         for (GroupStorage groupStorage : storage.values()) {

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
@@ -38,6 +39,7 @@ public record GroupStorage(
             Platform platform,
             Journal journal,
             PayloadCache cache,
+            SegmentStores segments,
             GroupWiring wiring)
             throws IOException {
         SnapshotStore snapshots = new SnapshotStore(platform.disk(), id, bootstrappedHere);
@@ -45,7 +47,7 @@ public record GroupStorage(
                 id,
                 snapshots,
                 wiring.newLog(id, journal, snapshots),
-                new JournalPayloadStore(id, journal, cache),
+                new JournalPayloadStore(id, journal, cache, segments.open(id)),
                 wiring.newStateStore(id, nodeId, journal));
     }
 

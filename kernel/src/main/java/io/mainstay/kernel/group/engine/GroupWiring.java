@@ -2,10 +2,12 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.sealing.SegmentPolicy;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
@@ -71,6 +73,10 @@ public class GroupWiring {
     public PayloadCache newPayloadCache() {
         return new PayloadCache(
                 PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+    }
+
+    public SegmentPolicy segmentPolicy(RaftGroupsConfig config) {
+        return SegmentPolicy.of(config);
     }
 
     /// The same instance for all groups.

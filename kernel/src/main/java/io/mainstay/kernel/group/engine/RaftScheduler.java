@@ -299,6 +299,7 @@ public final class RaftScheduler {
         }
         wait = Math.min(wait, tickOrder.tick(platform.clock().nanoTime()));
         relocator.tick();
+        pool.segments().tick();
         try {
             flushIfNeeded();
             tickOrder.ticked().forEach(runner -> runner.engine().onJournalFlushed());
@@ -343,6 +344,7 @@ public final class RaftScheduler {
     /// journal's lock.
     private void flushIfNeeded() {
         if (journal.hasFailed()
+                || journal.hasReleasedSegments()
                 || relocator.isWaitingForSync()
                 || !conditionalTasks.isEmpty()
                 || anyTicked(engine -> journal.endOf(engine.group().id) > flushedUpTo)) {

@@ -1,6 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.sealing.SealingSource;
+import io.mainstay.kernel.group.sealing.SegmentMaintenance;
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
@@ -42,6 +46,7 @@ public final class RaftSchedulerPool {
     private final HostedGroups hosted;
     private final List<RaftScheduler> schedulers = new ArrayList<>();
     private final BackupFilePin filePin;
+    private final SegmentMaintenance segments;
 
     /// Incremented by each slow sync and decremented by each fast one, between 0 and
     /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
@@ -60,7 +65,17 @@ public final class RaftSchedulerPool {
         this.journal = journal;
         this.shards = wiring.shards();
         this.hosted = hosted;
-        this.filePin = new BackupFilePin(journal, schedulers);
+        this.segments =
+                new SegmentMaintenance(
+                        wiring.segmentPolicy(config),
+                        platform,
+                        journal,
+                        new SegmentStores(platform.disk(), NodeIdentity::markSealedSegments),
+                        () ->
+                                hosted.all().stream()
+                                        .<SealingSource>map(GroupRunner::applier)
+                                        .toList());
+        this.filePin = new BackupFilePin(journal, segments.stores(), schedulers);
         for (int shard = 0; shard < shards.size(); shard++) {
             schedulers.add(
                     new RaftScheduler(
@@ -83,6 +98,10 @@ public final class RaftSchedulerPool {
     /// Returns the scheduler of a group, whether or not the group is hosted.
     public RaftScheduler of(int group) {
         return schedulers.get(shards.shardOf(group));
+    }
+
+    public SegmentMaintenance segments() {
+        return segments;
     }
 
     BackupFilePin filePin() {

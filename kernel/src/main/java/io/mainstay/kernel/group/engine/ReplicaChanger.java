@@ -171,6 +171,7 @@ public final class ReplicaChanger {
 
     private void deleteFiles(int group, StateMachineSet groupMachines) throws IOException {
         SnapshotStore.deleteAll(platform.disk(), group);
+        factory.schedulers().segments().stores().delete(group);
         for (String directory : groupMachines.filesDirectories()) {
             FileBlockStore.deleteAll(platform.disk(), directory);
         }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -25,6 +26,13 @@ final class CorruptPayloads {
 
     void addBlock(long start, long end) {
         corruptBlocks.put(start, Math.max(end, corruptBlocks.getOrDefault(start, 0L)));
+    }
+
+    /// Returns the lowest address at or above the given one in a corrupt block, or `Long.MAX_VALUE`.
+    long nextBlockAddress(long address) {
+        return blockAt(address) != null
+                ? address
+                : Objects.requireNonNullElse(corruptBlocks.ceilingKey(address), Long.MAX_VALUE);
     }
 
     void clear() {

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group.payload;
 
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.log.BatchRef;
+import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.kernel.journal.UncheckedRange;
@@ -15,13 +16,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
 /// including records that are no longer part of the raft log. Their address ranges do not overlap.
 /// An *address* is a byte position in the concatenation of a raft group's entries. A payload is
 /// *relocated* when compaction copies it to the journal's end.
+///
+/// Once payloads are in [sealed segments][SegmentStore], their records leave this index.
 ///
 /// At startup, the replay collects the journal's batches. Their addresses are derived from the
 /// snapshot, which stores the total entry bytes up to its offset. Blocks of relocated payloads
@@ -43,6 +48,8 @@ public final class JournalPayloadStore implements PayloadStore {
     private static final int MAX_EVICTION_BATCHES = 64 << 10;
 
     private final PayloadCache cache;
+
+    /// Locked during a change in which a concurrent lookup could miss a payload.
     private final ConcurrentSkipListMap<Long, PayloadSpan> byStart = new ConcurrentSkipListMap<>();
 
     /// The same spans, keyed by the end position of their first record.
@@ -85,14 +92,18 @@ public final class JournalPayloadStore implements PayloadStore {
     static final long NO_POSITION = Long.MAX_VALUE;
 
     /// Total entry bytes of the last durable snapshot.
-    private long snapshotBytes;
+    private volatile long snapshotBytes;
+
+    private final SegmentStore segments;
 
     /// The highest liveness offset of any block. A state before this offset may still refer to
     /// released payloads.
     private long livenessOffset = -1;
 
-    public JournalPayloadStore(int group, Journal journal, PayloadCache cache) {
-        this.reader = new PayloadReader(group, journal, byStart, corrupt);
+    public JournalPayloadStore(
+            int group, Journal journal, PayloadCache cache, SegmentStore segments) {
+        this.segments = segments;
+        this.reader = new PayloadReader(group, journal, byStart, corrupt, segments);
         this.cache = cache;
         this.builder = new PackedExtents.Builder(cache.extentsPerRun());
         this.replay = new PayloadReplay(cache.extentsPerRun());
@@ -173,7 +184,10 @@ public final class JournalPayloadStore implements PayloadStore {
         for (PackedExtents run : replay.takeBatches(offset, length)) {
             byStart.put(run.start(), run);
         }
-        List<PayloadBlock> done = restoreBlocks(length);
+        List<PayloadBlock> done;
+        synchronized (byStart) {
+            done = restoreBlocks(length);
+        }
         byRecordEnd.clear();
         byStart.values().forEach(span -> byRecordEnd.put(span.firstRecordEnd(), span));
         updateOldestPosition();
@@ -181,6 +195,7 @@ public final class JournalPayloadStore implements PayloadStore {
         // journal records.
         received.release(done);
         snapshotBytes = length;
+        releaseSealed();
     }
 
     /// Adds the replayed and received blocks to the index. The newest block of a range wins. An
@@ -213,11 +228,56 @@ public final class JournalPayloadStore implements PayloadStore {
         return done;
     }
 
+    // --- sealed segments -------------------------------------------------------------------------
+
+    public SegmentStore segments() {
+        return segments;
+    }
+
+    /// Returns the total entry bytes of the last durable snapshot. Any thread.
+    public long snapshotBytes() {
+        return snapshotBytes;
+    }
+
+    /// Whether the snapshot covers addresses that are not sealed. Any thread.
+    public boolean hasSealablePayloads() {
+        return segments.sealedEnd() < snapshotBytes;
+    }
+
+    /// Returns the lowest address at or above the given one that is in a journal record, or
+    /// `Long.MAX_VALUE`. Apply thread only.
+    public long nextJournalAddress(long address) {
+        return PayloadSpan.covering(byStart, address) != null
+                ? address
+                : Math.min(
+                        corrupt.nextBlockAddress(address),
+                        Objects.requireNonNullElse(byStart.ceilingKey(address), Long.MAX_VALUE));
+    }
+
+    /// Releases the records whose live payloads are all sealed. Segments above the snapshot came from
+    /// another replica, and do not count yet. Apply thread only.
+    public void releaseSealed() {
+        long sealed = Math.min(segments.sealedEnd(), snapshotBytes);
+        reader.setSealedBelow(sealed);
+        unpack(sealed, sealed);
+        releaseBefore(sealed);
+    }
+
+    /// See [PayloadRepair#fetch].
+    public CompletableFuture<PayloadRecord.Content> fetchFromPeers(
+            long address, int bytes, IOException cause) {
+        return reader.fetchFromPeers(address, bytes, cause);
+    }
+
     // --- snapshot transfer -----------------------------------------------------------------------
 
     /// Marks the start or end of a block transfer from another replica. Driver thread only.
     public void setReceiving(boolean active) {
         receiving = active;
+    }
+
+    public boolean isReceiving() {
+        return receiving;
     }
 
     /// Adds a block that was received for a snapshot about to be installed, and is appended to the
@@ -348,9 +408,11 @@ public final class JournalPayloadStore implements PayloadStore {
             run.forEach(records::add);
             byRecordEnd.remove(run.firstRecordEnd());
             // Insert the first extent last, because it overwrites the run's entry.
-            for (PayloadExtent journalRecord : records.reversed()) {
-                byStart.put(journalRecord.start(), journalRecord);
-                byRecordEnd.put(journalRecord.recordEnd(), journalRecord);
+            synchronized (byStart) {
+                for (PayloadExtent journalRecord : records.reversed()) {
+                    byStart.put(journalRecord.start(), journalRecord);
+                    byRecordEnd.put(journalRecord.recordEnd(), journalRecord);
+                }
             }
         }
     }
@@ -359,7 +421,8 @@ public final class JournalPayloadStore implements PayloadStore {
     ///
     /// @param entryBytes total entry bytes of the snapshot
     public void onSnapshotDurable(long entryBytes) {
-        snapshotBytes = entryBytes;
+        snapshotBytes = Math.max(snapshotBytes, entryBytes);
+        releaseSealed();
         if (!received.isEmpty() && !receiving) {
             // The log has delivered these payloads, so the received blocks are obsolete.
             received.release(
@@ -457,7 +520,7 @@ public final class JournalPayloadStore implements PayloadStore {
             byRecordEnd.put(block.recordEnd(), block);
             livenessOffset = Math.max(livenessOffset, block.livenessOffset());
         }
-        updateOldestPosition();
+        releaseSealed();
     }
 
     /// Returns the oldest journal position that payloads need, or `fallback` if there are none. Any
@@ -495,7 +558,7 @@ public final class JournalPayloadStore implements PayloadStore {
     }
 
     /// Like [#read], but never falls back to another replica.
-    ByteBuffer readLocal(long address, int bytes) throws IOException {
+    public ByteBuffer readLocal(long address, int bytes) throws IOException {
         return reader.read(address, bytes, false);
     }
 }

@@ -27,19 +27,40 @@ public record LivePayloads(long from, long[] packed) {
     public static LivePayloads of(
             long from, long to, StateMachineSet machines, LargeCommands layout) {
         Collector collector = new Collector(from, to);
+        forEachChunk(from, to, machines, layout, collector);
+        return new LivePayloads(from, collector.sorted());
+    }
+
+    /// Reports the live payloads, and the chunks of large ones, that start in a range.
+    public static void forEachChunk(
+            long from,
+            long to,
+            StateMachineSet machines,
+            LargeCommands layout,
+            StateMachine.PayloadSink sink) {
         machines.forEachPayload(
                 from,
                 to,
-                (address, bytes) -> {
-                    if (layout.isChunked(bytes)) {
-                        layout.chunks(address, bytes).stream()
-                                .filter(chunk -> chunk.address() >= from && chunk.address() < to)
-                                .forEach(chunk -> collector.accept(chunk.address(), chunk.bytes()));
-                    } else if (address >= from || !PayloadStore.mayReach(address, bytes, from)) {
-                        collector.accept(address, bytes);
+                new StateMachine.PayloadSink() {
+                    @Override
+                    public void setStorageClass(long storageClass) {
+                        sink.setStorageClass(storageClass);
+                    }
+
+                    @Override
+                    public void accept(long address, int bytes) {
+                        if (layout.isChunked(bytes)) {
+                            layout.chunks(address, bytes).stream()
+                                    .filter(
+                                            chunk ->
+                                                    chunk.address() >= from && chunk.address() < to)
+                                    .forEach(chunk -> sink.accept(chunk.address(), chunk.bytes()));
+                        } else if (address >= from
+                                || !PayloadStore.mayReach(address, bytes, from)) {
+                            sink.accept(address, bytes);
+                        }
                     }
                 });
-        return new LivePayloads(from, collector.sorted());
     }
 
     public int count() {

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.payload;
 
+import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.UncheckedRange;
 
@@ -9,11 +10,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
 
-/// Reads the payloads that a [JournalPayloadStore] indexes: from the cache, from the journal, or
-/// from another replica if they are corrupt locally.
+/// Reads the payloads that a [JournalPayloadStore] indexes: from the cache, the journal or a
+/// sealed segment, or from another replica if they are corrupt locally.
 ///
-/// Any thread. It takes no lock, so a read that fails while the apply thread relocates its record
+/// Any thread. A read that fails while the apply thread relocates its record
 /// (copies it to the journal's end) is retried at the new location.
 final class PayloadReader {
 
@@ -22,7 +24,11 @@ final class PayloadReader {
     private final NavigableMap<Long, PayloadSpan> byStart;
     private final CorruptPayloads corruptPayloads;
 
+    private final SegmentStore segments;
     private volatile @Nullable PayloadRepair repair;
+
+    /// Payloads below this address are read from sealed segments.
+    private volatile long sealedBelow;
 
     /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
     /// and several readers are at different addresses.
@@ -41,7 +47,9 @@ final class PayloadReader {
             int group,
             Journal journal,
             NavigableMap<Long, PayloadSpan> byStart,
-            CorruptPayloads corruptPayloads) {
+            CorruptPayloads corruptPayloads,
+            SegmentStore segments) {
+        this.segments = segments;
         this.group = group;
         this.journal = journal;
         this.byStart = byStart;
@@ -49,7 +57,19 @@ final class PayloadReader {
     }
 
     private @Nullable PayloadSpan spanOf(long address) {
-        return PayloadSpan.covering(byStart, address);
+        PayloadSpan span = PayloadSpan.covering(byStart, address);
+        if (span != null || address < sealedBelow) {
+            return span;
+        }
+        // Sealing omits a payload that is reported as released, so a miss must be certain.
+        synchronized (byStart) {
+            return PayloadSpan.covering(byStart, address);
+        }
+    }
+
+    /// Call before the records below that address leave the index.
+    void setSealedBelow(long address) {
+        sealedBelow = address;
     }
 
     @Nullable ByteBuffer cached(long address, int bytes) {
@@ -61,6 +81,9 @@ final class PayloadReader {
     }
 
     @Nullable UncheckedRange unchecked(long address, int bytes) {
+        if (address < sealedBelow) {
+            return segments.unchecked(address, bytes);
+        }
         PayloadRecord journalRecord = recordOf(spanOf(address), address);
         return journalRecord == null ? null : journalRecord.unchecked(journal, address, bytes);
     }
@@ -97,6 +120,47 @@ final class PayloadReader {
 
     /// @param allowRepair whether a locally corrupt payload may be read from another replica
     ByteBuffer read(long address, int bytes, boolean allowRepair) throws IOException {
+        if (address >= sealedBelow) {
+            try {
+                return readJournal(address, bytes, allowRepair);
+            } catch (PayloadReleasedException mayBeSealedNow) {
+                return readSealed(address, bytes, allowRepair);
+            }
+        }
+        return readSealed(address, bytes, allowRepair);
+    }
+
+    private ByteBuffer readSealed(long address, int bytes, boolean allowRepair) throws IOException {
+        ByteBuffer found;
+        try {
+            found = segments.read(address, bytes);
+        } catch (IOException e) {
+            if (!allowRepair) {
+                throw e;
+            }
+            return readFromPeers(address + 1, e).slice(address, bytes);
+        }
+        if (found == null) {
+            throw new PayloadReleasedException(
+                    "raft group "
+                            + group
+                            + " has no payload at address "
+                            + address
+                            + ": it was released");
+        }
+        return found;
+    }
+
+    CompletableFuture<PayloadRecord.Content> fetchFromPeers(
+            long address, int bytes, IOException cause) {
+        PayloadRepair peerRepair = repair;
+        return peerRepair == null
+                ? CompletableFuture.failedFuture(cause)
+                : peerRepair.fetch(address, bytes, cause);
+    }
+
+    private ByteBuffer readJournal(long address, int bytes, boolean allowRepair)
+            throws IOException {
         LoadedRecord last = lastLoaded.get();
         if (last != null && last.covers(address) && (allowRepair || last.local)) {
             return last.content.slice(address, bytes);

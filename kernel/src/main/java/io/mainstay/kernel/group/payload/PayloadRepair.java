@@ -9,15 +9,14 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /// Fetches payloads that are corrupt on the local disk from other replicas. The local data is
-/// repaired when their record is relocated to the end of the journal.
-///
-/// Blocks while it waits for responses, so do not use it on a kernel thread.
+/// repaired when their journal record is sealed or relocated, or their segment is rewritten.
 public final class PayloadRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadRepair.class);
@@ -56,7 +55,50 @@ public final class PayloadRepair {
         this.otherVoters = otherVoters;
     }
 
-    /// Returns a record's content, backed by other replicas.
+    /// Fetches a payload, and those that follow it closely, from the first replica that has it. Never
+    /// blocks.
+    ///
+    /// @param cause the local read failure, which is the result if no replica has the payload
+    CompletableFuture<PayloadRecord.Content> fetch(long address, int bytes, IOException cause) {
+        CompletableFuture<PayloadRecord.Content> result = CompletableFuture.failedFuture(cause);
+        // A replica fails the whole request if another payload in its range is corrupt there.
+        for (int span : List.of(BLOCK_BYTES, 1)) {
+            for (int node : otherVoters.get()) {
+                result =
+                        result.exceptionallyCompose(
+                                _ ->
+                                        link.request(
+                                                        node,
+                                                        requests.encode(
+                                                                group,
+                                                                address,
+                                                                address + span,
+                                                                BLOCK_BYTES))
+                                                .thenCompose(
+                                                        response ->
+                                                                contentWith(
+                                                                        response, address, bytes)));
+            }
+        }
+        return result.exceptionallyCompose(_ -> CompletableFuture.failedFuture(cause));
+    }
+
+    private static CompletableFuture<PayloadRecord.Content> contentWith(
+            ByteBuffer response, long address, int bytes) {
+        ByteBuffer block = response.position(response.position() + Long.BYTES).slice();
+        try {
+            if (!block.hasRemaining()) {
+                throw new PayloadReleasedException("no payload at address " + address);
+            }
+            PayloadBlock.slice(block, address, bytes);
+            return CompletableFuture.completedFuture(
+                    (at, length) -> PayloadBlock.slice(block, at, length));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /// Returns a record's content, backed by other replicas. Reading it blocks.
     ///
     /// @param to the end of the record's address range
     /// @param cause the local read failure; rethrown if no replica has the payload

@@ -182,7 +182,10 @@ public final class StateMachineSet {
 
     /// Calls [StateMachine#forEachPayload(long, long, PayloadSink)] on all state machines.
     public void forEachPayload(long from, long to, StateMachine.PayloadSink sink) {
-        byNumber.values().forEach(machine -> machine.forEachPayload(from, to, sink));
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            sink.setStorageClass(0);
+            machine.forEachPayload(from, to, sink);
+        }
     }
 
     public long livePayloadBytes() {

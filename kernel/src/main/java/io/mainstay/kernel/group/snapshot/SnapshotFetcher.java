@@ -3,6 +3,8 @@ package io.mainstay.kernel.group.snapshot;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadBlock;
+import io.mainstay.kernel.group.sealing.SegmentMaintenance;
+import io.mainstay.kernel.group.sealing.SegmentTransfer;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.RecordType;
@@ -32,8 +34,9 @@ import java.util.function.Consumer;
 ///
 /// ```
 /// LENGTH    request the total entry bytes of the snapshot
-/// MISSING   apply thread: find the address ranges that no local block covers
-/// PAYLOADS  fetch them chunk by chunk into the journal
+/// MISSING   wait until the replica has sealed the payloads that it has
+/// SEGMENTS  fetch the later ones chunk by chunk into sealed segments
+/// PAYLOADS  instead, below format level 5: fetch what no local block covers into the journal
 /// FILES     request the file list; the leader pins the files for a while
 /// COPYING   fetch the files chunk by chunk
 /// SYNCING   → COMPLETE
@@ -61,6 +64,7 @@ public final class SnapshotFetcher {
         IDLE,
         LENGTH,
         MISSING,
+        SEGMENTS,
         PAYLOADS,
         FILES,
         COPYING,
@@ -75,6 +79,8 @@ public final class SnapshotFetcher {
     private final SnapshotStore snapshots;
     private final BulkLink link;
     private final Threads threads;
+    private final SegmentMaintenance segments;
+    private final SegmentTransfer.Receiver receiver;
 
     /// Shared by all groups: one chunk is in flight at a time.
     private final AtomicBoolean fetchInFlight;
@@ -90,6 +96,7 @@ public final class SnapshotFetcher {
     private long lastRequestedAt;
     private long nextAt;
     private long length;
+    private long segmentsFrom;
     private final Queue<long[]> missing = new ArrayDeque<>();
     private long span = 16 * MIN_SPAN;
     private long writtenUpTo;
@@ -106,7 +113,10 @@ public final class SnapshotFetcher {
             SnapshotStore snapshots,
             BulkLink link,
             Threads threads,
+            SegmentMaintenance segments,
             AtomicBoolean fetchInFlight) {
+        this.segments = segments;
+        this.receiver = segments.newReceiver(payloads.segments());
         this.group = group;
         this.payloads = payloads;
         this.snapshots = snapshots;
@@ -190,6 +200,21 @@ public final class SnapshotFetcher {
         if (now - nextAt < 0) {
             return nextAt - now;
         }
+        if (stage == Stage.MISSING && payloads.segments().isEnabled()) {
+            if (segments.isSealing(payloads)) {
+                return RETRY_NANOS / 20;
+            }
+            stage = Stage.SEGMENTS;
+        }
+        if (stage == Stage.SEGMENTS) {
+            segmentsFrom = receiver.nextAddress();
+            if (payloads.segments().sealedEnd() >= length) {
+                stage = Stage.FILES;
+            } else if (segmentsFrom >= length) {
+                runOffDriver(receiver::commit, () -> {});
+                return IDLE_TIMEOUT_NANOS;
+            }
+        }
         if (stage == Stage.MISSING) {
             findMissingRanges();
             return IDLE_TIMEOUT_NANOS;
@@ -209,6 +234,9 @@ public final class SnapshotFetcher {
         snapshot = null;
         missing.clear();
         payloads.setReceiving(false);
+        if (receiver.hasBatch()) {
+            threads.start("mainstay-fetch", receiver::abort);
+        }
     }
 
     private void sendRequest() {
@@ -226,6 +254,7 @@ public final class SnapshotFetcher {
             return;
         }
         switch (stage) {
+            case SEGMENTS -> requestSegments(snapshotId, segmentsFrom, length);
             case PAYLOADS -> requestPayloads(snapshotId);
             case FILES ->
                     sendRequest(
@@ -241,6 +270,27 @@ public final class SnapshotFetcher {
             case IDLE, LENGTH, MISSING, SYNCING, COMPLETE, OUTDATED ->
                     Check.that(false, "stage %s has no request to send", stage);
         }
+    }
+
+    private void requestSegments(OffsetAndEpoch snapshotId, long from, long to) {
+        sendRequest(
+                SnapshotServer.segmentsRequest(group.id(), snapshotId, from, to, span),
+                response -> {
+                    if (response.remaining() > Long.BYTES && group.journal().isFull()) {
+                        // Retry until the disk has space.
+                        nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;
+                        return;
+                    }
+                    adaptSpan(from, to, response.getLong(response.position()));
+                    receivedBytes += response.remaining() - Long.BYTES;
+                    runOffDriver(() -> receiver.onResponse(from, response, to), () -> {});
+                });
+    }
+
+    /// Adapts the span to what filled one chunk, or doubles it if the range has few live payloads.
+    private void adaptSpan(long from, long to, long reached) {
+        boolean wholeSpan = reached >= Math.min(to, from + span);
+        span = Math.clamp(wholeSpan ? 2 * span : reached - from, MIN_SPAN, MAX_SPAN);
     }
 
     private void requestPayloads(OffsetAndEpoch snapshotId) {
@@ -419,9 +469,7 @@ public final class SnapshotFetcher {
             writtenUpTo = recordEnd;
             receivedBytes += block.remaining();
         }
-        // Adapt the span to what filled one chunk, or double it if the range has few live payloads.
-        boolean wholeSpan = reached >= Math.min(range[1], range[0] + span);
-        span = Math.clamp(wholeSpan ? 2 * span : reached - range[0], MIN_SPAN, MAX_SPAN);
+        adaptSpan(range[0], range[1], reached);
         range[0] = reached;
         if (reached >= range[1]) {
             missing.remove();

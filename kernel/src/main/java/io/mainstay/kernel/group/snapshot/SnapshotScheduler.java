@@ -47,6 +47,9 @@ public final class SnapshotScheduler {
     /// ...or for this many intervals.
     private static final long MAX_INTERVALS = 120;
 
+    /// Journal bytes, of all groups, that justify writing one byte of state in order to seal payloads.
+    private static final long JOURNAL_PER_STATE_BYTE = 256;
+
     private static final long SIZE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SnapshotOwner group;
@@ -277,8 +280,20 @@ public final class SnapshotScheduler {
     private boolean retainsTooMuchJournal() {
         long end = group.journal().end();
         long snapshot = log.positionAfter(group.snapshotOffset() - 1);
+        long retainedByPayloads = payloadBytesAtSnapshot;
+        if (payloads.segments().isEnabled()) {
+            // Only payloads below a snapshot are sealed. A large state may delay that a little.
+            long tail = config.payloadSpanBytes();
+            retainedByPayloads =
+                    Math.min(
+                            retainedByPayloads,
+                            Math.clamp(
+                                    JOURNAL_PER_STATE_BYTE * stateBytes,
+                                    tail / 2,
+                                    tail + tail / 2));
+        }
         return end - Math.max(snapshot, log.oldestPosition(end))
-                > Math.max(config.snapshotLogBytes(), payloadBytesAtSnapshot);
+                > Math.max(config.snapshotLogBytes(), retainedByPayloads);
     }
 
     /// Lists the files of the latest snapshot and pins them for a few seconds. Postponing the next

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.platform.Disk;
@@ -35,6 +34,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     /// FILE      name | from position (8) → the bytes from that position
     /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
     ///           and ignores the snapshot id
+    /// SEGMENTS  like PAYLOADS, from format level 5 → see SegmentTransfer
     /// ```
     /// An empty response means that the snapshot is deleted or is not the latest.
     public static final byte LENGTH = 1;
@@ -43,6 +43,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     public static final byte FILES = 3;
     public static final byte FILE = 4;
     public static final byte REPAIR = 5;
+    public static final byte SEGMENTS = 6;
 
     private static final int CHUNK_BYTES = 512 << 10;
 
@@ -85,6 +86,12 @@ public final class SnapshotServer implements BulkLink.Handler {
                 .putInt(maxBytes);
     }
 
+    /// Like [#payloadsRequest], for [#SEGMENTS].
+    public static ByteBuffer segmentsRequest(
+            int group, OffsetAndEpoch snapshot, long from, long to, long span) {
+        return payloadsRequest(group, snapshot, from, to, span, CHUNK_BYTES).put(0, SEGMENTS);
+    }
+
     /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#requestHeader].
     public static ByteBuffer fileRequest(
             int group, OffsetAndEpoch snapshot, String name, long from) {
@@ -113,10 +120,10 @@ public final class SnapshotServer implements BulkLink.Handler {
         OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
         return switch (type) {
             case LENGTH -> readAsync(() -> length(replica.snapshotSource(), snapshot));
-            case PAYLOADS, REPAIR ->
+            case PAYLOADS, REPAIR, SEGMENTS ->
                     payloads(
                             replica,
-                            type == REPAIR,
+                            type,
                             request.getLong(),
                             request.getLong(),
                             request.getLong(),
@@ -213,14 +220,26 @@ public final class SnapshotServer implements BulkLink.Handler {
     }
 
     private CompletionStage<ByteBuffer> payloads(
-            Replica replica, boolean localOnly, long from, long to, long span, int max) {
-        CompletableFuture<PayloadTransferRange> selection = new CompletableFuture<>();
+            Replica replica, byte type, long from, long to, long span, int max) {
+        if (type == SEGMENTS) {
+            return select(replica, source -> source.selectForSegments(from, to, span))
+                    .thenCompose(range -> readAsync(() -> range.read(max)));
+        }
+        return select(replica, source -> source.selectForTransfer(from, to, span))
+                .thenCompose(range -> readAsync(() -> range.read(max, type == REPAIR)));
+    }
+
+    private interface Selector<T> {
+        @Nullable T select(SnapshotSource source);
+    }
+
+    private static <T> CompletableFuture<T> select(Replica replica, Selector<T> selector) {
+        CompletableFuture<T> selection = new CompletableFuture<>();
         replica.executor()
                 .whenApplied(
                         -1,
                         () -> {
-                            PayloadTransferRange range =
-                                    replica.snapshotSource().selectForTransfer(from, to, span);
+                            T range = selector.select(replica.snapshotSource());
                             if (range == null) {
                                 selection.completeExceptionally(
                                         new IOException(
@@ -230,6 +249,6 @@ public final class SnapshotServer implements BulkLink.Handler {
                             }
                         },
                         reason -> selection.completeExceptionally(new IOException(reason)));
-        return selection.thenCompose(range -> readAsync(() -> range.read(max, localOnly)));
+        return selection;
     }
 }

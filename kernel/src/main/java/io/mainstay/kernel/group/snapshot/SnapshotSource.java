@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.sealing.SegmentTransfer;
 import io.mainstay.platform.Disk;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -24,6 +25,9 @@ public interface SnapshotSource {
     /// @return null if applied entries are not synced yet: a power failure could undo the command
     ///     that released a payload
     @Nullable PayloadTransferRange selectForTransfer(long from, long to, long span);
+
+    /// Like [#selectForTransfer], for a replica that stores the payloads in sealed segments.
+    SegmentTransfer.@Nullable Selection selectForSegments(long from, long to, long span);
 
     /// See [SnapshotScheduler#pinFiles(OffsetAndEpoch)].
     @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException;

@@ -12,6 +12,7 @@ import io.mainstay.kernel.group.log.EntrySerde;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -88,7 +89,15 @@ class UpstreamDefectsTest {
         journal.replay((type, group, base, last, epoch, end, payload) -> {});
         GroupWiring wiring = new GroupWiring(PeerLink.NONE);
         GroupStorage parts =
-                GroupStorage.open(0, 1, true, platform, journal, new PayloadCache(0, 1), wiring);
+                GroupStorage.open(
+                        0,
+                        1,
+                        true,
+                        platform,
+                        journal,
+                        new PayloadCache(0, 1),
+                        new SegmentStores(platform.disk(), _ -> {}),
+                        wiring);
         parts.bootstrapIfNew(new InitialVoters(List.of(ALL.all().getFirst())));
         JournalRaftLog log = parts.log();
         KRaftControlRecordStateMachine records =

@@ -3,7 +3,9 @@ package io.mainstay.kernel.group.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.platform.sim.SimDisk;
 
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -22,7 +24,10 @@ class JournalPayloadStoreTest {
                     1,
                     null,
                     new PayloadCache(
-                            PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN));
+                            PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN),
+                    new SegmentStores(new SimDisk(0), _ -> {}).open(1));
+
+    JournalPayloadStoreTest() throws IOException {}
 
     private void replay(long offset) {
         MemoryRecords records =

@@ -183,10 +183,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         chunkedBodies.forEachPayload(from, to, sink);
         held.forEachPayload(from, to, sink);
         for (QueueState queue : queues.values()) {
+            sink.setStorageClass(queue.storageClass());
             for (PriorityLevel level : queue.levels.values()) {
                 level.forEachPayload(from, to, sink);
             }
         }
+        sink.setStorageClass(0);
         delayedExchanges.values().forEach(delayed -> delayed.forEachPayload(from, to, sink));
     }
 

@@ -10,6 +10,8 @@ import java.util.TreeMap;
 /// The replicated state of one queue. Written by [QueueMachine]; the dispatcher reads it on the
 /// same thread.
 public final class QueueState {
+    private static final long DEEP_BACKLOG_BYTES = 16 << 20;
+    private static final int STORAGE_CLASSES = 13;
 
     final long id;
     private final BlockStore store;
@@ -41,6 +43,11 @@ public final class QueueState {
 
     public long id() {
         return id;
+    }
+
+    /// Keeps deep backlogs in separate sealed segments, because each drains at its own pace.
+    long storageClass() {
+        return bytes < DEEP_BACKLOG_BYTES ? 0 : 1 + Math.floorMod(id, STORAGE_CLASSES);
     }
 
     /// Returns the number of unsettled messages.

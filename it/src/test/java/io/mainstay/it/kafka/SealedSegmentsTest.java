@@ -1,0 +1,239 @@
+package io.mainstay.it.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
+import io.mainstay.it.cluster.EarlierBuild;
+import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Tests a topic whose records have left the journal, on real nodes with Kafka's client.
+class SealedSegmentsTest {
+    private static final TopicPartition PARTITION = new TopicPartition("long", 0);
+    private static final String SMALL_JOURNAL = "journal.segment-bytes=16MiB";
+    private static final String FAST_SCRUB = "disk.scrub-bytes-per-second=256MiB";
+    private static final String FREQUENT_SCRUB = "disk.scrub-interval-seconds=1";
+    private static final int RECORD_BYTES = 100_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir Path directory;
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void segmentsAreBackedUpVerifiedAndFreed() throws Exception {
+        Path source = directory.resolve("source");
+        Path restored = directory.resolve("restored");
+        try (EmbeddedNode node =
+                        EmbeddedNode.start(source, SMALL_JOURNAL, FAST_SCRUB, FREQUENT_SCRUB);
+                Admin admin = admin(node)) {
+            produce(node, 0, 1_000);
+            awaitMetric(node, "segments_bytes", bytes -> bytes > 30e6);
+            assertSucceeds("backup", directory + "/backup", "--server", node.httpUrl());
+
+            corrupt(segments(source).getFirst());
+            Conditions.await(
+                    "the finding",
+                    TIMEOUT,
+                    () -> run("status", "--server", node.httpUrl()).toString().contains(".sealed"));
+            assertFailsOnASegment("backup", directory + "/second", "--server", node.httpUrl());
+
+            admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1_000))).all().get();
+            awaitMetric(node, "segments_files", files -> files == 0);
+            assertThat(metric(node, "segments_corrupt")).isZero();
+        }
+        assertSucceeds("restore", directory + "/backup", "--data", restored + "/data");
+        try (EmbeddedNode node = EmbeddedNode.start(restored, SMALL_JOURNAL)) {
+            assertRecords(node, 1_000);
+        }
+        assertSucceeds("journal", "verify", "--data", restored + "/data");
+        Files.delete(segments(restored).getFirst());
+        assertFailsOnASegment("journal", "verify", "--data", restored + "/data");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void returningReplicaFetchesWhatItLacksIsRepairedAndCanBeRecovered() throws Exception {
+        Path third = directory.resolve("n3");
+        try (var cluster =
+                        TestCluster.processes(
+                                directory, 3, SMALL_JOURNAL, FAST_SCRUB, FREQUENT_SCRUB);
+                Admin admin = admin(cluster.node(1))) {
+            cluster.awaitBalanced();
+            admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 3))).all().get();
+            NodeProcess node = cluster.node(3);
+            produce(cluster.node(1), 0, 1_500);
+            cluster.awaitBalanced();
+            node.kill();
+            produce(cluster.node(1), 1_500, 2_500);
+            node.restart();
+            Pattern line = Pattern.compile("received (\\d+) bytes of messages");
+            Conditions.await(
+                    "the transfer", TIMEOUT, () -> line.matcher(node.process().log()).find());
+            cluster.awaitBalanced();
+            assertThat(
+                            line.matcher(node.process().log())
+                                    .results()
+                                    .map(each -> Long.valueOf(each.group(1))))
+                    .allSatisfy(bytes -> assertThat(bytes).isLessThan(1_400L * RECORD_BYTES));
+
+            List<Path> files = segments(third);
+            corrupt(files.getFirst());
+            Files.delete(files.getLast());
+            awaitMetric(node, "segments_repairs_total", repairs -> repairs == 2);
+            assertSucceeds("backup", directory + "/backup", "--server", node.httpUrl());
+            cluster.nodes().forEach(NodeProcess::kill);
+        }
+        assertSucceeds("cluster", "recover", "--data", third + "/data", "--yes");
+        assertSucceeds("restore", directory + "/backup", "--data", directory + "/restored/data");
+        for (Path home : List.of(third, directory.resolve("restored"))) {
+            try (EmbeddedNode node = EmbeddedNode.start(home, SMALL_JOURNAL)) {
+                assertRecords(node, 2_500);
+            }
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void releasedDirectoryIsConvertedAndThenRejectedByThatRelease(@TempDir Path sources)
+            throws Exception {
+        String program = System.getProperty("mainstay.released", "");
+        String released =
+                program.isEmpty()
+                        ? EarlierBuild.classpath(sources, "ee71b888")
+                        : program + "/lib/*";
+        try (NodeProcess node =
+                NodeProcess.start(
+                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        List.of(NodeProcess.C1_ONLY_FLAG),
+                        released,
+                        directory,
+                        SMALL_JOURNAL)) {
+            produce(node, 0, 2_500);
+            node.kill();
+            node.restart(System.getProperty("java.class.path"));
+            awaitMetric(node, "segments_files", files -> files > 0);
+            node.kill();
+            node.restart(System.getProperty("java.class.path"));
+            awaitMetric(node, "journal_segments", segments -> segments <= 6);
+            assertRecords(node, 2_500);
+            node.kill();
+            assertThatThrownBy(() -> node.restart(released)).hasMessageContaining("in format 5");
+        }
+    }
+
+    private static Admin admin(TestNode node) {
+        return Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + node.kafkaPort()));
+    }
+
+    private static String text(int number) {
+        return "%09d ".formatted(number).repeat(RECORD_BYTES / 10);
+    }
+
+    private static void produce(TestNode node, int from, int to) throws Exception {
+        try (var producer = KafkaClientsTest.producer(node, "linger.ms", 0)) {
+            var sends =
+                    IntStream.range(from, to)
+                            .mapToObj(
+                                    i ->
+                                            producer.send(
+                                                    new ProducerRecord<>(
+                                                            PARTITION.topic(), 0, "", text(i))))
+                            .toList();
+            for (var send : sends) {
+                send.get();
+            }
+        }
+    }
+
+    private static void assertRecords(TestNode node, int count) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        int next = 0;
+        try (var consumer = KafkaClientsTest.consumer(node)) {
+            consumer.assign(List.of(PARTITION));
+            while (next < count && System.nanoTime() - deadline < 0) {
+                for (var record : consumer.poll(Duration.ofMillis(100))) {
+                    assertThat(record.value().equals(text(next++)))
+                            .as("record %d", record.offset())
+                            .isTrue();
+                }
+            }
+        }
+        assertThat(next).isEqualTo(count);
+    }
+
+    private static List<Path> segments(Path home) throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("data/segments"))) {
+            return files.filter(file -> file.toString().endsWith(".sealed")).sorted().toList();
+        } catch (UncheckedIOException renamedMeanwhile) {
+            return segments(home);
+        }
+    }
+
+    private static void corrupt(Path segment) throws IOException {
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(8), RECORD_BYTES / 2);
+        }
+    }
+
+    private static double metric(TestNode node, String name) throws Exception {
+        String prefix = "mainstay_" + name + " ";
+        return TestHttp.get(node.httpUrl() + "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void awaitMetric(TestNode node, String name, Predicate<Double> condition) {
+        Conditions.await(name, TIMEOUT, () -> condition.test(metric(node, name)));
+    }
+
+    private CliRunner.Result run(String... arguments) throws Exception {
+        return List.of(arguments).contains("--server")
+                ? new InProcessCli(Map.of()).run(arguments)
+                : new CliRunner(directory).run(Map.of(), arguments);
+    }
+
+    private void assertSucceeds(String... arguments) throws Exception {
+        CliRunner.Result result = run(arguments);
+        assertThat(result.exitCode()).as("%s", result).isZero();
+    }
+
+    private void assertFailsOnASegment(String... arguments) throws Exception {
+        CliRunner.Result result = run(arguments);
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.toString()).contains(".sealed");
+    }
+}

@@ -1,0 +1,104 @@
+package io.mainstay.kernel.group.sealing;
+
+import io.mainstay.kernel.group.payload.PayloadRecord;
+import io.mainstay.kernel.group.payload.PayloadReleasedException;
+import io.mainstay.kernel.group.segment.SegmentBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Copies payloads into new segments and commits them. A payload that is corrupt locally comes from
+/// another replica; if none has it, the copy fails and changes nothing. Single use.
+final class SegmentCopy {
+    interface Commit {
+        void run(SegmentBatch batch) throws IOException;
+    }
+
+    private final JobSteps steps;
+    private final SealingSource source;
+    private final List<LivePayload> payloads;
+    private final SegmentBatch batch;
+    private final Commit commit;
+    private int next;
+
+    /// The last response of another replica.
+    private PayloadRecord.@Nullable Content fetched;
+
+    /// @param payloads in address order
+    SegmentCopy(JobSteps steps, SealingSource source, List<LivePayload> payloads, Commit commit) {
+        this.steps = steps;
+        this.source = source;
+        this.payloads = payloads;
+        this.commit = commit;
+        this.batch = source.payloads().segments().newBatch();
+    }
+
+    /// Completes with the copied bytes once they are committed.
+    CompletableFuture<Long> start() {
+        return steps.onIoThread(
+                        () -> {
+                            requireSpace();
+                            return copy();
+                        })
+                .whenComplete((_, _) -> batch.close());
+    }
+
+    /// A copy frees space only afterwards. It may use the reserve below the disk watermark, except
+    /// for the journal's next segment.
+    private void requireSpace() throws IOException {
+        if (!payloads.isEmpty() && steps.journal.isFull()) {
+            long needed = LivePayload.storedBytes(payloads) + steps.journal.stats().segmentBytes();
+            if (steps.platform.disk().usableBytes() < needed) {
+                throw new IOException("the disk has less than " + needed + " bytes free");
+            }
+        }
+    }
+
+    private CompletableFuture<Long> copy() throws IOException {
+        for (; next < payloads.size(); next++) {
+            LivePayload payload = payloads.get(next);
+            ByteBuffer bytes;
+            try {
+                bytes = read(payload);
+            } catch (PayloadReleasedException releasedByLaterState) {
+                continue;
+            } catch (IOException e) {
+                return source.payloads()
+                        .fetchFromPeers(payload.address(), payload.bytes(), e)
+                        .thenCompose(
+                                content -> {
+                                    fetched = content;
+                                    return steps.onIoThread(this::copy);
+                                });
+            }
+            batch.add(payload.storageClass(), payload.address(), bytes);
+        }
+        // A sole voter applies some entries before their sync. A power cut could undo one that
+        // released a payload which this batch omits.
+        CompletableFuture<Boolean> synced =
+                steps.whenSynced(source.owner().rules().segmentSyncPosition(steps.journal.end()));
+        batch.finish();
+        steps.pollSync();
+        return synced.isDone() ? commit() : synced.thenCompose(_ -> steps.onIoThread(this::commit));
+    }
+
+    private ByteBuffer read(LivePayload payload) throws IOException {
+        if (fetched != null) {
+            try {
+                return fetched.slice(payload.address(), payload.bytes());
+            } catch (PayloadReleasedException notInResponse) {
+                fetched = null;
+            }
+        }
+        return source.payloads().readLocal(payload.address(), payload.bytes());
+    }
+
+    private CompletableFuture<Long> commit() throws IOException {
+        commit.run(batch);
+        return CompletableFuture.completedFuture(batch.bytes());
+    }
+}

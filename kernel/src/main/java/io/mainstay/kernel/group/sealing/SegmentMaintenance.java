@@ -1,0 +1,236 @@
+package io.mainstay.kernel.group.sealing;
+
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.segment.SegmentStore;
+import io.mainstay.kernel.group.segment.SegmentStores;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Schedules the background work on a node's sealed segments. Sealing, cleaning and scrubbing each
+/// run one job at a time and independently, so that a slow repair never lets the journal grow.
+/// Thread-safe.
+public final class SegmentMaintenance {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentMaintenance.class);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// Segments are compacted while garbage exceeds their size divided by this, plus
+    /// [SegmentPolicy#tailBytes]. Payloads that expire in order never get that far.
+    private static final int GARBAGE_DIVISOR = 7;
+
+    private record Replica(SegmentSealer sealer, SegmentCleaner cleaner) {}
+
+    private final JobSteps steps;
+    private final SegmentStores stores;
+    private final Supplier<List<SealingSource>> sources;
+    private final SegmentScrubber scrubber;
+    private final List<Lane> lanes;
+    private final LongAdder sealedBytes = new LongAdder();
+    private final LongAdder rewrittenBytes = new LongAdder();
+    private final LongAdder repairs = new LongAdder();
+    private volatile long pollAt;
+
+    /// The replicas that are in service and use segments. Replaced under this object's lock.
+    private volatile Map<SealingSource, Replica> replicas = Map.of();
+
+    /// Rotates the cleaning lane among the replicas. Confined to that lane.
+    private int cleaningRound;
+
+    /// @param sources returns the current source of each hosted group
+    public SegmentMaintenance(
+            SegmentPolicy policy,
+            Platform platform,
+            Journal journal,
+            SegmentStores stores,
+            Supplier<List<SealingSource>> sources) {
+        this.steps = new JobSteps(platform, journal, policy);
+        this.stores = stores;
+        this.sources = sources;
+        this.scrubber = new SegmentScrubber(steps, stores);
+        this.lanes =
+                List.of(
+                        new Lane(this::startSealing),
+                        new Lane(this::startCleaning),
+                        new Lane(scrubber::startIfDue));
+        this.pollAt = steps.now();
+    }
+
+    public SegmentStores stores() {
+        return stores;
+    }
+
+    /// Turns the scrub on. Call before the raft groups start.
+    ///
+    /// @param bytesPerSecond 0 leaves it off
+    /// @param interval the min time between the starts of two passes
+    public void configureScrub(long bytesPerSecond, Duration interval) {
+        scrubber.configure(bytesPerSecond, interval);
+    }
+
+    /// Starts the jobs that are due. Never blocks. Call at least once a second.
+    public void tick() {
+        steps.pollSync();
+        long now = steps.now();
+        if (now - pollAt >= 0) {
+            pollAt = now + POLL_NANOS;
+            refreshReplicas();
+            lanes.forEach(Lane::poll);
+        }
+    }
+
+    private synchronized void refreshReplicas() {
+        Map<SealingSource, Replica> current = new LinkedHashMap<>();
+        for (SealingSource source : sources.get()) {
+            if (source.payloads().segments().isEnabled()
+                    && !source.owner().isFenced()
+                    && !source.owner().isStopping()) {
+                current.put(
+                        source,
+                        Objects.requireNonNullElseGet(
+                                replicas.get(source), () -> newReplica(source)));
+            }
+        }
+        replicas = current;
+    }
+
+    private Replica newReplica(SealingSource source) {
+        return new Replica(
+                new SegmentSealer(steps, source, sealedBytes),
+                new SegmentCleaner(steps, source, rewrittenBytes, repairs));
+    }
+
+    private @Nullable CompletableFuture<?> startSealing() {
+        return replicas.values().stream()
+                .map(Replica::sealer)
+                .filter(sealer -> sealer.isNeeded() && sealer.backoff.isDue())
+                .min(Comparator.comparingLong(SegmentSealer::oldestPosition))
+                .map(SegmentSealer::seal)
+                .orElse(null);
+    }
+
+    private @Nullable CompletableFuture<?> startCleaning() {
+        List<SegmentCleaner> cleaners = replicas.values().stream().map(Replica::cleaner).toList();
+        for (int i = 0; i <= cleaners.size(); i++) {
+            cleaningRound = (cleaningRound + 1) % (cleaners.size() + 1);
+            CompletableFuture<?> job =
+                    cleaningRound < cleaners.size()
+                            ? cleaners.get(cleaningRound).startIfDue()
+                            : startCompaction(cleaners);
+            if (job != null) {
+                return job;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable CompletableFuture<?> startCompaction(List<SegmentCleaner> cleaners) {
+        long allowed =
+                steps.journal.isFull() ? 0 : bytes() / GARBAGE_DIVISOR + steps.policy.tailBytes();
+        if (garbageBytes() <= allowed) {
+            return null;
+        }
+        return cleaners.stream()
+                .filter(
+                        cleaner ->
+                                cleaner.garbageShare() * GARBAGE_DIVISOR > 1
+                                        && cleaner.backoff.isDue())
+                .max(Comparator.comparingDouble(SegmentCleaner::garbageShare))
+                .map(SegmentCleaner::compact)
+                .orElse(null);
+    }
+
+    /// Whether a replica is still sealing its own payloads, which it then need not fetch.
+    public boolean isSealing(JournalPayloadStore payloads) {
+        return payloads.hasSealablePayloads()
+                && replicas.entrySet().stream()
+                        .noneMatch(
+                                each ->
+                                        each.getKey().payloads() == payloads
+                                                && !each.getValue().sealer.backoff.isDue());
+    }
+
+    public SegmentTransfer.Receiver newReceiver(SegmentStore store) {
+        return new SegmentTransfer.Receiver(store, steps.policy);
+    }
+
+    /// Returns the size of all sealed segments.
+    public long bytes() {
+        return stores.all().stream().mapToLong(store -> store.manifest().bytes()).sum();
+    }
+
+    private long garbageBytes() {
+        return replicas.values().stream().mapToLong(each -> each.cleaner.garbageBytes()).sum();
+    }
+
+    public SegmentStats stats() {
+        return new SegmentStats(
+                stores.all().stream().mapToInt(store -> store.segments().size()).sum(),
+                bytes(),
+                garbageBytes(),
+                sealedBytes.sum(),
+                rewrittenBytes.sum(),
+                scrubber.scrubbedBytes(),
+                repairs.sum(),
+                stores.all().stream()
+                        .flatMap(store -> store.corruptSegments().values().stream())
+                        .toList(),
+                replicas.values().stream()
+                        .map(Replica::sealer)
+                        .filter(SegmentSealer::isNeeded)
+                        .flatMap(sealer -> Stream.ofNullable(sealer.backoff.persistentError()))
+                        .toList());
+    }
+
+    private interface JobSource {
+        @Nullable CompletableFuture<?> startIfDue();
+    }
+
+    /// Runs one job after another. Each sees the writes of the previous one.
+    private final class Lane {
+        private final JobSource jobs;
+        private final AtomicBoolean busy = new AtomicBoolean();
+
+        Lane(JobSource jobs) {
+            this.jobs = jobs;
+        }
+
+        void poll() {
+            if (stores.isPinned() || !busy.compareAndSet(false, true)) {
+                return;
+            }
+            CompletableFuture<?> job = null;
+            try {
+                job = jobs.startIfDue();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                LOG.warn("Cannot start a job on sealed segments; retrying", e);
+            }
+            if (job == null) {
+                busy.set(false);
+                return;
+            }
+            job.whenComplete(
+                    (_, failure) -> {
+                        busy.set(false);
+                        if (failure == null) {
+                            poll();
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.mainstay.kernel.group.segment;
+
+import io.mainstay.platform.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// The files of one replica's sealed segments: `segments/<group>/manifest`, and `<number>.sealed`
+/// for each segment that it lists. Any other file is left over from a crash.
+public record SegmentDirectory(Disk disk, int group) {
+    private static final String ROOT = "segments";
+
+    private static final String MANIFEST = "manifest";
+    private static final String SEALED = ".sealed";
+    private static final String TEMPORARY = ".tmp";
+
+    /// Whether a path in the data directory belongs to any group's segments.
+    public static boolean contains(String file) {
+        return file.startsWith(ROOT + "/");
+    }
+
+    private String path() {
+        return ROOT + "/" + group;
+    }
+
+    private String path(String name) {
+        return path() + "/" + name;
+    }
+
+    String file(SealedSegment segment) {
+        return path(segment.number() + SEALED);
+    }
+
+    String temporaryFile(long number) {
+        return path(number + TEMPORARY);
+    }
+
+    void sync() throws IOException {
+        disk.syncDirectory(path());
+    }
+
+    /// Returns null if the replica has never sealed anything.
+    @Nullable SegmentManifest readManifest() throws IOException {
+        SegmentManifest manifest = null;
+        if (disk.exists(path(MANIFEST))) {
+            try (Disk.File file = disk.open(path(MANIFEST), false)) {
+                ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+                file.read(bytes, 0);
+                manifest = SegmentManifest.decode(bytes.flip());
+            }
+        } else if (disk.list(path()).stream().noneMatch(name -> name.endsWith(SEALED))) {
+            return null;
+        }
+        if (manifest == null) {
+            throw new IOException(
+                    "Segment manifest %s is missing or corrupt: replace this node, or restore its data directory from a backup"
+                            .formatted(disk.describe(path(MANIFEST))));
+        }
+        return manifest;
+    }
+
+    /// Writes the next manifest, which has no effect before [#installManifest].
+    void prepareManifest(SegmentManifest manifest) throws IOException {
+        try (Disk.File file = disk.open(path(MANIFEST + TEMPORARY), true)) {
+            file.truncate(0);
+            file.write(manifest.encode(), 0);
+            file.sync();
+        }
+    }
+
+    /// Durable on return. After an exception, a restart may find either manifest.
+    void installManifest() throws IOException {
+        disk.rename(path(MANIFEST + TEMPORARY), path(MANIFEST));
+        sync();
+    }
+
+    /// Deletes the files that the manifest does not list.
+    void deleteUnlisted(SegmentManifest manifest) throws IOException {
+        Set<String> keep = new HashSet<>(Set.of(path(MANIFEST)));
+        manifest.segments().forEach(segment -> keep.add(file(segment)));
+        deleteExcept(keep);
+    }
+
+    /// Deletes the files of a group that has no replica on this node. Durable on return.
+    public void deleteAll() throws IOException {
+        deleteExcept(Set.of());
+        // An earlier process may have deleted them without a sync.
+        if (disk.exists(path())) {
+            sync();
+        }
+    }
+
+    private void deleteExcept(Set<String> keep) throws IOException {
+        List<String> files =
+                disk.list(path()).stream()
+                        .map(this::path)
+                        .filter(file -> !keep.contains(file))
+                        .toList();
+        for (String file : files) {
+            disk.delete(file);
+        }
+        if (!files.isEmpty()) {
+            sync();
+        }
+    }
+
+    /// Discards the payloads at and above an address from a stopped replica. Required before its
+    /// log diverges from its former leader's, which would give those addresses other content.
+    public void truncate(long address) throws IOException {
+        SegmentManifest manifest = readManifest();
+        if (manifest != null && manifest.sealedEnd() > address) {
+            prepareManifest(
+                    new SegmentManifest(
+                            address,
+                            manifest.segments().stream()
+                                    .filter(segment -> segment.start() < address)
+                                    .map(segment -> segment.truncatedTo(address))
+                                    .toList()));
+            installManifest();
+        }
+    }
+
+    /// Returns the check of each file that the replica needs, by its path in the data directory.
+    ///
+    /// @throws IOException if the manifest is corrupt
+    public Map<String, FileCheck> fileChecks() throws IOException {
+        Map<String, FileCheck> checks = new LinkedHashMap<>();
+        for (SealedSegment segment :
+                Objects.requireNonNullElse(readManifest(), SegmentManifest.EMPTY).segments()) {
+            checks.put(
+                    file(segment),
+                    () -> {
+                        try {
+                            verify(segment, 0, Long.MAX_VALUE);
+                        } catch (IOException e) {
+                            throw new IOException(describeCorruption(segment, e), e);
+                        }
+                    });
+        }
+        return checks;
+    }
+
+    /// Reads a whole file, and throws if it is corrupt or missing.
+    public interface FileCheck {
+        void run() throws IOException;
+    }
+
+    /// Reads every segment without changing anything, and returns the error of each corrupt file.
+    public Map<String, String> verify() {
+        Map<String, String> errors = new LinkedHashMap<>();
+        try {
+            fileChecks()
+                    .forEach(
+                            (file, check) -> {
+                                try {
+                                    check.run();
+                                } catch (IOException e) {
+                                    errors.put(file, String.valueOf(e.getMessage()));
+                                }
+                            });
+        } catch (IOException e) {
+            errors.put(path(MANIFEST), String.valueOf(e.getMessage()));
+        }
+        return errors;
+    }
+
+    /// See [SegmentIndex#verify]. Opens the file anew, so that a deleted file is noticed.
+    int verify(SealedSegment segment, int first, long maxBytes) throws IOException {
+        try (Disk.File file = disk.open(file(segment), false)) {
+            return SegmentIndex.load(file::read, segment.bytes(), segment.count())
+                    .verify(file::read, first, maxBytes);
+        }
+    }
+
+    String describeCorruption(SealedSegment segment, IOException cause) {
+        return "Sealed segment %s is corrupt or missing: %s"
+                .formatted(disk.describe(file(segment)), cause.getMessage());
+    }
+}

@@ -1,0 +1,304 @@
+package io.mainstay.kernel.group.segment;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.segment.OpenSegmentCache.OpenSegment;
+import io.mainstay.kernel.journal.UncheckedRange;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// The sealed segments of one replica.
+///
+/// Invariants:
+/// 1. A segment holds only payloads of committed entries. An address has the same content on every
+///    replica and forever, so it does not matter where a payload is read, or if it exists twice.
+/// 2. Every live payload below [#sealedEnd] is in a segment of the durable manifest.
+/// 3. Replacing the manifest is the only change. A file is durable before a manifest lists it, and
+///    is deleted only after a manifest without it is durable.
+/// 4. A payload that cannot be read is reported as corrupt, never as absent.
+///
+/// Thread-safe. Reads and changes may block; reads never wait for a change.
+public final class SegmentStore {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
+
+    private final SegmentStores node;
+    private final SegmentDirectory directory;
+    private final Set<SegmentBatch> batches = ConcurrentHashMap.newKeySet();
+
+    /// The error of each segment that this process has found corrupt.
+    private final Map<SealedSegment, String> corrupt =
+            new ConcurrentSkipListMap<>(Comparator.comparingLong(SealedSegment::number));
+
+    // Written under the lock of `node`.
+    private volatile SegmentManifest manifest;
+    private volatile boolean hasManifest;
+    private volatile boolean closed;
+    private long lastNumber;
+
+    SegmentStore(SegmentStores node, SegmentDirectory directory) throws IOException {
+        this.node = node;
+        this.directory = directory;
+        SegmentManifest stored = directory.readManifest();
+        hasManifest = stored != null;
+        manifest = stored != null ? stored : SegmentManifest.EMPTY;
+        if (hasManifest) {
+            // The previous process may have been killed between a rename and its sync.
+            directory.sync();
+            // A restore may have combined these files with another node's identity.
+            node.markFormat();
+        }
+        directory.deleteUnlisted(manifest);
+        lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0);
+    }
+
+    /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
+    public boolean isEnabled() {
+        return hasManifest || node.isEnabled();
+    }
+
+    public SegmentManifest manifest() {
+        return manifest;
+    }
+
+    /// See [SegmentManifest#sealedEnd].
+    public long sealedEnd() {
+        return manifest.sealedEnd();
+    }
+
+    /// See [SegmentManifest#segments].
+    public List<SealedSegment> segments() {
+        return manifest.segments();
+    }
+
+    public boolean has(SealedSegment segment) {
+        return !closed && manifest.contains(segment);
+    }
+
+    SegmentDirectory directory() {
+        return directory;
+    }
+
+    // --- reads -----------------------------------------------------------------------------------
+
+    /// Reads and verifies a payload or a part of one. Returns null if no segment has it.
+    public @Nullable ByteBuffer read(long address, int bytes) throws IOException {
+        while (true) {
+            requireOpen();
+            SegmentManifest searched = manifest;
+            IOException failure = null;
+            for (SealedSegment segment : searched.covering(address)) {
+                try {
+                    ByteBuffer found = read(segment, address, bytes);
+                    if (found != null) {
+                        return found;
+                    }
+                } catch (IOException e) {
+                    failure = onCorrupt(segment, e);
+                }
+            }
+            if (failure == null) {
+                return null;
+            }
+            // Retry if the file may have been replaced meanwhile.
+            if (manifest == searched) {
+                throw failure;
+            }
+        }
+    }
+
+    private @Nullable ByteBuffer read(SealedSegment segment, long address, int bytes)
+            throws IOException {
+        try (OpenSegment open = node.cache.acquire(this, segment)) {
+            SegmentIndex index = open.index();
+            int entry = find(index, address, bytes);
+            if (entry < 0) {
+                index.requireIntact();
+                return null;
+            }
+            return index.read(open.file()::read, entry)
+                    .slice((int) (address - index.address(entry)), bytes);
+        }
+    }
+
+    private static int find(SegmentIndex index, long address, int bytes) {
+        int entry = index.find(address);
+        return entry >= 0 && address + bytes <= index.address(entry) + index.bytes(entry)
+                ? entry
+                : -1;
+    }
+
+    /// Returns a segment's index, or null if it is corrupt.
+    public @Nullable SegmentIndex intactIndex(SealedSegment segment) {
+        try (OpenSegment open = node.cache.acquire(this, segment)) {
+            open.index().requireIntact();
+            return open.index();
+        } catch (IOException e) {
+            onCorrupt(segment, e);
+            return null;
+        }
+    }
+
+    /// See [io.mainstay.kernel.group.PayloadStore#unchecked].
+    public @Nullable UncheckedRange unchecked(long address, int bytes) {
+        for (SealedSegment segment : manifest.covering(address)) {
+            SegmentIndex index = isCorrupt(segment) ? null : intactIndex(segment);
+            int entry = index == null ? -1 : find(index, address, bytes);
+            if (index != null && entry >= 0) {
+                return new FileRange(
+                        this,
+                        segment,
+                        index.position(entry) + address - index.address(entry),
+                        bytes);
+            }
+        }
+        return null;
+    }
+
+    private record FileRange(SegmentStore store, SealedSegment segment, long position, int bytes)
+            implements UncheckedRange {
+        @Override
+        public boolean isInMemory() {
+            try (OpenSegment open = store.node.cache.acquire(store, segment)) {
+                return open.file().isInMemory(position, bytes);
+            } catch (IOException reportedByCheckedRead) {
+                return false;
+            }
+        }
+
+        @Override
+        public boolean copyTo(ByteBuffer target) {
+            try (OpenSegment open = store.node.cache.acquire(store, segment)) {
+                // A later replica of the group reuses the file names.
+                return open.file().read(target, position) == bytes && !store.closed;
+            } catch (IOException reportedByCheckedRead) {
+                return false;
+            }
+        }
+    }
+
+    /// Verifies a part of a segment, see [SegmentIndex#verify]. Corruption is recorded, and skips the
+    /// rest.
+    public int scrub(SealedSegment segment, int first, long maxBytes) {
+        try {
+            return directory.verify(segment, first, maxBytes);
+        } catch (IOException e) {
+            onCorrupt(segment, e);
+            return segment.count();
+        }
+    }
+
+    private IOException onCorrupt(SealedSegment segment, IOException cause) {
+        String message = directory.describeCorruption(segment, cause);
+        if (has(segment) && corrupt.putIfAbsent(segment, message) == null) {
+            LOG.error("{}. It will be repaired if another replica has its payloads", message);
+        }
+        return new IOException(message, cause);
+    }
+
+    public boolean isCorrupt(SealedSegment segment) {
+        return corrupt.containsKey(segment);
+    }
+
+    /// Returns the error of each segment that was found corrupt and is not replaced yet.
+    public Map<SealedSegment, String> corruptSegments() {
+        corrupt.keySet().removeIf(segment -> !has(segment));
+        return Collections.unmodifiableMap(corrupt);
+    }
+
+    // --- changes ---------------------------------------------------------------------------------
+
+    public SegmentBatch newBatch() {
+        SegmentBatch batch = new SegmentBatch(this);
+        batches.add(batch);
+        return batch;
+    }
+
+    String newTemporaryFile() {
+        return directory.temporaryFile(node.temporaryFiles.incrementAndGet());
+    }
+
+    void onBatchClosed(SegmentBatch batch) {
+        batches.remove(batch);
+    }
+
+    /// Commits a batch with all live payloads that start in an address range. Durable on return.
+    ///
+    /// @throws IOException also if `from` is no longer the [#sealedEnd]
+    public void append(SegmentBatch batch, long from, long to) throws IOException {
+        Check.that(to >= from, "the sealed end cannot move back from %d to %d", from, to);
+        synchronized (node) {
+            if (from != sealedEnd()) {
+                throw new IOException("the payloads from address " + from + " are already sealed");
+            }
+            commit(batch, Set.of(), to);
+        }
+    }
+
+    /// Replaces segments with a batch that has all their live payloads. Durable on return.
+    public void replace(List<SealedSegment> removed, SegmentBatch batch) throws IOException {
+        synchronized (node) {
+            commit(batch, Set.copyOf(removed), sealedEnd());
+            for (SealedSegment segment : removed) {
+                node.cache.evict(this, segment);
+                directory.disk().delete(directory.file(segment));
+            }
+        }
+    }
+
+    private void commit(SegmentBatch batch, Set<SealedSegment> removed, long sealedEnd)
+            throws IOException {
+        List<SegmentBatch.Output> outputs = batch.finishedOutputs();
+        if (node.isPinned()) {
+            throw new IOException("a backup is in progress");
+        }
+        if (!hasManifest) {
+            createManifest();
+        }
+        List<SealedSegment> next = new ArrayList<>(segments());
+        next.removeIf(removed::contains);
+        int kept = next.size();
+        outputs.forEach(
+                output -> next.add(output.writer().describe(++lastNumber, output.storageClass())));
+        SegmentManifest changed = new SegmentManifest(sealedEnd, next);
+        directory.prepareManifest(changed);
+        for (int i = 0; i < outputs.size(); i++) {
+            directory.disk().rename(outputs.get(i).name(), directory.file(next.get(kept + i)));
+        }
+        directory.sync();
+        directory.installManifest();
+        manifest = changed;
+    }
+
+    /// Writes an empty manifest first, so that segments without one always mean that it was lost.
+    private void createManifest() throws IOException {
+        node.markFormat();
+        directory.prepareManifest(SegmentManifest.EMPTY);
+
+        directory.installManifest();
+        hasManifest = true;
+    }
+
+    void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the replica of raft group " + directory.group() + " is closed");
+        }
+    }
+
+    void close() {
+        closed = true;
+        batches.forEach(SegmentBatch::close);
+        segments().forEach(segment -> node.cache.evict(this, segment));
+    }
+}

@@ -1,0 +1,82 @@
+package io.mainstay.kernel.group.segment;
+
+import io.mainstay.common.Check;
+import io.mainstay.platform.Disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// Writes a segment into an empty file, in the format of [SegmentIndex]. The caller closes the
+/// file. Not thread-safe.
+public final class SegmentWriter {
+    private static final int BUFFER_BYTES = 128 << 10;
+
+    /// One large sync would stall the journal's syncs on the same disk.
+    private static final int SYNC_BYTES = 4 << 20;
+
+    private final Disk.File file;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private ByteBuffer index = ByteBuffer.allocate(1 << 10);
+    private long written;
+    private long synced;
+    private long end;
+    private int count;
+
+    public SegmentWriter(Disk.File file) {
+        this.file = file;
+    }
+
+    /// Appends a payload, which must follow the previous one by address.
+    public void add(long address, ByteBuffer payload) throws IOException {
+        Check.that(
+                address >= end && payload.hasRemaining(),
+                "the payload at address %d is empty or starts before %d",
+                address,
+                end);
+        append(payload.duplicate());
+        if (index.remaining() < SegmentIndex.ENTRY_BYTES + SegmentIndex.FOOTER_BYTES) {
+            index = ByteBuffer.allocate(2 * index.capacity()).put(index.flip());
+        }
+        index.putLong(address)
+                .putInt(Math.toIntExact(written + buffer.position()))
+                .putInt(SegmentIndex.checksum(address, payload));
+        end = address + payload.remaining();
+        count++;
+    }
+
+    /// Writes the index. The file's content is durable on return.
+    public void finish() throws IOException {
+        index.putInt(SegmentIndex.MAGIC).putInt(count);
+        index.putInt(SegmentIndex.checksum(index.slice(0, index.position())));
+        append(index.flip());
+        flush();
+        file.sync();
+    }
+
+    /// Describes the finished segment.
+    public SealedSegment describe(long number, long storageClass) {
+        return new SealedSegment(number, storageClass, index.getLong(0), end, count, written);
+    }
+
+    private void append(ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            if (!buffer.hasRemaining()) {
+                flush();
+            }
+            int length = Math.min(bytes.remaining(), buffer.remaining());
+            buffer.put(bytes.slice(bytes.position(), length));
+            bytes.position(bytes.position() + length);
+        }
+    }
+
+    private void flush() throws IOException {
+        int length = buffer.position();
+        file.write(buffer.flip(), written);
+        buffer.clear();
+        written += length;
+        if (written - synced >= SYNC_BYTES) {
+            file.sync();
+            synced = written;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.mainstay.kernel.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.function.Consumer;
+
+/// Tests sealed segments under all faults. Each run begins without them, and converts its journal.
+class SegmentSimulationTest {
+    private static SimChecker.Counts run(String test, int nodes, Consumer<FaultMix> change) {
+        return SimulationRunner.run(
+                "kernel SegmentSimulationTest#" + test,
+                3,
+                nodes,
+                () -> FaultMix.allFaultsWith(change),
+                () -> new PayloadWorkload(40),
+                PlantedBug.NONE);
+    }
+
+    @Test
+    void soleVoterKeepsPayloadsWhoseReleaseWasNotSynced() {
+        assertThat(
+                        run(
+                                        "soleVoterKeepsPayloadsWhoseReleaseWasNotSynced",
+                                        1,
+                                        SegmentSimulationTest::unsyncedReleases)
+                                .sealedBytes)
+                .isPositive();
+    }
+
+    static void unsyncedReleases(FaultMix mix) {
+        mix.memoryShare = 1;
+        mix.submitShare = 0;
+        mix.powerMs = 700;
+        mix.maxStallMs = 600;
+        mix.snapshotBytes = 5_000;
+    }
+
+    @Test
+    void corruptSegmentsAreRepairedFromOtherReplicas() {
+        assertThat(
+                        run(
+                                        "corruptSegmentsAreRepairedFromOtherReplicas",
+                                        3,
+                                        mix -> mix.bitRotMs = 300)
+                                .segmentRepairs)
+                .isPositive();
+    }
+}

@@ -1,0 +1,113 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.sealing.LivePayload;
+import io.mainstay.kernel.group.sealing.SegmentPolicy;
+import io.mainstay.kernel.group.sealing.SegmentTransfer;
+import io.mainstay.kernel.group.segment.SealedSegment;
+import io.mainstay.kernel.group.segment.SegmentIndex;
+import io.mainstay.kernel.group.segment.SegmentInput;
+import io.mainstay.kernel.group.segment.SegmentManifest;
+import io.mainstay.kernel.group.segment.SegmentStore;
+import io.mainstay.kernel.group.segment.SegmentStores;
+import io.mainstay.kernel.group.segment.SegmentWriter;
+import io.mainstay.platform.sim.SimDisk;
+import io.mainstay.server.golden.GoldenFormat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// The formats of sealed segments, for the golden-byte tests.
+public final class SegmentFormats {
+    private static final ByteBuffer BYTES = ByteBuffer.wrap(new byte[] {1, 2, 3});
+
+    public static final List<GoldenFormat<?>> ALL =
+            List.of(
+                    GoldenFormat.of(
+                                    "stored/sealed-segment",
+                                    Payload.class,
+                                    SegmentFormats::encodeFile,
+                                    SegmentFormats::decodeFile)
+                            .withExamples(List.of(new Payload(1_000, BYTES))),
+                    GoldenFormat.of(
+                                    "stored/segment-manifest",
+                                    Manifest.class,
+                                    value ->
+                                            new SegmentManifest(
+                                                            value.sealedEnd, List.of(value.segment))
+                                                    .encode(),
+                                    SegmentFormats::decodeManifest)
+                            .withExamples(
+                                    List.of(
+                                            new Manifest(
+                                                    2_000,
+                                                    new SealedSegment(5, 7, 1_000, 1_003, 1, 31)))),
+                    GoldenFormat.of(
+                                    "peer/snapshot-segments-response",
+                                    Response.class,
+                                    SegmentFormats::encodeResponse,
+                                    SegmentFormats::decodeResponse)
+                            .withExamples(
+                                    List.of(new Response(2_000, 7, new Payload(1_000, BYTES)))));
+
+    private SegmentFormats() {}
+
+    private record Payload(long address, ByteBuffer bytes) implements PayloadStore {
+        @Override
+        public ByteBuffer cached(long at, int length) {
+            return bytes;
+        }
+
+        @Override
+        public ByteBuffer read(long at, int length) {
+            return bytes;
+        }
+    }
+
+    private record Manifest(long sealedEnd, SealedSegment segment) {}
+
+    private record Response(long end, long storageClass, Payload payload) {}
+
+    private static ByteBuffer encodeFile(Payload payload) throws IOException {
+        SimDisk disk = new SimDisk(1 << 20);
+        SegmentWriter writer = new SegmentWriter(disk.open("file", true));
+        writer.add(payload.address, payload.bytes);
+        writer.finish();
+        return ByteBuffer.wrap(disk.content("file"));
+    }
+
+    private static Payload decodeFile(ByteBuffer file) throws IOException {
+        SegmentInput input =
+                (target, position) ->
+                        target.put(file.slice((int) position, target.remaining())).position();
+        SegmentIndex index = SegmentIndex.load(input, file.remaining(), 1);
+        index.requireIntact();
+        return new Payload(index.address(0), index.read(input, 0));
+    }
+
+    private static Manifest decodeManifest(ByteBuffer file) {
+        SegmentManifest manifest = SegmentManifest.decode(file);
+        return new Manifest(manifest.sealedEnd(), manifest.segments().getFirst());
+    }
+
+    private static ByteBuffer encodeResponse(Response response) throws IOException {
+        Payload payload = response.payload;
+        LivePayload live =
+                new LivePayload(payload.address, payload.bytes.remaining(), response.storageClass);
+        return new SegmentTransfer.Selection(List.of(live), response.end, false, payload)
+                .read(1 << 20);
+    }
+
+    private static Response decodeResponse(ByteBuffer bytes) throws IOException {
+        SegmentStore store = new SegmentStores(new SimDisk(1 << 20), _ -> {}).open(1);
+        new SegmentTransfer.Receiver(store, SegmentPolicy.of(RaftGroupsConfig.DEFAULT))
+                .onResponse(0, bytes, 0);
+        SealedSegment segment = store.segments().getFirst();
+        return new Response(
+                store.sealedEnd(),
+                segment.storageClass(),
+                new Payload(
+                        segment.start(),
+                        store.read(segment.start(), (int) (segment.end() - segment.start()))));
+    }
+}
