@@ -1,6 +1,7 @@
 /** The console's admin API client. */
 import { nodeApi } from "./api/node";
 import { registryApi } from "./api/registry";
+import { trafficApi } from "./api/traffic";
 import { usersApi } from "./api/users";
 import { messagingApi } from "./api/messaging";
 import { connectionsApi } from "./api/connections";
@@ -11,6 +12,7 @@ export { ApiError, call, items } from "./api/call";
 export type { Fields, Page, ListQuery } from "./api/call";
 export * from "./api/node";
 export * from "./api/registry";
+export * from "./api/traffic";
 export * from "./api/users";
 export * from "./api/messaging";
 export * from "./api/connections";
@@ -20,6 +22,7 @@ export * from "./api/coordination";
 export const api = {
   ...nodeApi,
   ...registryApi,
+  ...trafficApi,
   ...usersApi,
   ...messagingApi,
   ...connectionsApi,

@@ -12,14 +12,17 @@ import { FieldTable, Text } from "./text";
 const POLL_INTERVAL_MS = 1_000;
 const KINDS: Record<string, string> = { running: "ok", blocked: "warn" };
 
-/** Lists the connections of all nodes. */
-export function Connections() {
+/** Lists the AMQP connections of all nodes. */
+export function AmqpConnections() {
   const list = useListControls("connectedAtMs");
   const { value: page, problem } = usePolled("connections " + JSON.stringify(list.part), () => api.connections(list.part), 0, POLL_INTERVAL_MS);
   return (
     <>
+      <a class="up" href={linkBack("connections")}>
+        All connections
+      </a>
       <div class="title">
-        <h1>Connections</h1>
+        <h1>AMQP connections</h1>
         {page !== null && <p>{pluralize(page.total, "connection")}</p>}
         <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
       </div>

@@ -1,18 +1,15 @@
-import { link } from "./hash-router";
-import { api, type LockHolder, type Lock } from "./api";
+import { Cache, Caches } from "./caches";
 import { ClientSession, ClientSessions } from "./client-sessions";
-import { count, pluralize } from "./format";
-import { usePolled } from "./polling";
-import { Text } from "./text";
+import { link } from "./hash-router";
+import { Counters, Locks } from "./locks";
 import { Znodes } from "./znodes";
 
-const POLL_INTERVAL_MS = 1_000;
-const TABS = { znodes: "Znodes", sessions: "Sessions", locks: "Locks" };
+const TABS = { znodes: "Znodes", sessions: "Sessions", locks: "Locks", counters: "Counters", caches: "Caches" };
 
-/** Shows znodes, sessions and locks. */
+/** Shows znodes, sessions, locks, counters and caches. */
 export function Coordination({ names }: { names: string[] }) {
   const [tab = "", second = ""] = names;
-  const shown = tab === "sessions" || tab === "locks" ? tab : "znodes";
+  const shown = Object.hasOwn(TABS, tab) ? tab : "znodes";
   return (
     <>
       <div class="title">
@@ -25,81 +22,11 @@ export function Coordination({ names }: { names: string[] }) {
           </a>
         ))}
       </nav>
-      {shown === "znodes" ? (
-        <Znodes path={second || "/"} />
-      ) : shown === "locks" ? (
-        <Locks />
-      ) : second !== "" ? (
-        <ClientSession key={second} id={second} />
-      ) : (
-        <ClientSessions />
-      )}
+      {shown === "znodes" && <Znodes path={second || "/"} />}
+      {shown === "sessions" && (second === "" ? <ClientSessions /> : <ClientSession key={second} id={second} />)}
+      {shown === "locks" && <Locks />}
+      {shown === "counters" && <Counters />}
+      {shown === "caches" && (second === "" ? <Caches /> : <Cache key={second} name={second} />)}
     </>
-  );
-}
-
-/** Lists locks with their holders and waiters. */
-function Locks() {
-  const { value: locks, problem } = usePolled("locks", api.locks, 0, POLL_INTERVAL_MS);
-  if (problem !== "") {
-    return <p class="panel notice">{problem}</p>;
-  }
-  if (locks === null) {
-    return null;
-  }
-  return locks.length === 0 ? (
-    <p class="panel notice">No locks are held or awaited. Curator and kazoo locks are listed under Znodes.</p>
-  ) : (
-    <div class="panel scroll">
-      <table class="stacks">
-        <thead>
-          <tr>
-            <th scope="col">Lock</th>
-            <th scope="col">Held by</th>
-            <th scope="col" class="number">Fencing token</th>
-            <th scope="col" class="number">Waiters</th>
-          </tr>
-        </thead>
-        <tbody>
-          {locks.map((each) => (
-            <Row key={each.name} lock={each} />
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
-}
-
-const SHOWN = 20;
-
-function Row({ lock }: { lock: Lock }) {
-  return (
-    <tr>
-      <th scope="row" class="name">
-        <Text value={lock.name} />
-      </th>
-      <td class="name" data-label="held by">
-        {lock.held.length === 0 && <span class="faint">none</span>}
-        {lock.held.slice(0, SHOWN).map((each, at) => (
-          <Holder key={at} lockHolder={each} />
-        ))}
-        {lock.held.length > SHOWN && <div class="faint">and {pluralize(lock.held.length - SHOWN, "other")}</div>}
-      </td>
-      <td class="number" data-label="fencing token">{lock.held.length === 0 ? "–" : count(Math.max(...lock.held.map((each) => each.token)))}</td>
-      <td class="number" data-label="waiters">{count(lock.waiting.length)}</td>
-    </tr>
-  );
-}
-
-function Holder({ lockHolder }: { lockHolder: LockHolder }) {
-  return (
-    <div>
-      <a href={link("coordination", "sessions", lockHolder.session)}>{lockHolder.session}</a>{" "}
-      {lockHolder.data !== "" && (
-        <span class="faint">
-          <Text value={lockHolder.data} max={100} />
-        </span>
-      )}
-    </div>
   );
 }

@@ -9,9 +9,12 @@ import { Text } from "./text";
 
 /** The code of a problem that the console shows in more detail than the node's message. */
 const EVICTIONS_SUSPENDED = "evictions-held";
+/** The problems that do not make requests fail yet. */
+const WARNINGS = new Set(["certificate-ends", "consumer-lag-growing", "queue-backlog-growing", "znodes-near-limit"]);
 const EXPANDED_EVENTS = 3;
+const MAX_MESSAGE_LENGTH = 2_000;
 
-/** Shows the node's health, with advice for each problem. */
+/** Shows the cluster's health, with advice for each problem. */
 export function Health({ overview, protection }: { overview: Overview; protection: Protection }) {
   const problems = findings(overview, protection);
   if (problems.length === 0) {
@@ -60,7 +63,7 @@ interface Finding {
 function findings({ health, registry }: Overview, protection: Protection): Finding[] {
   const found: Finding[] = health.problems
     .filter((each) => each.code !== EVICTIONS_SUSPENDED)
-    .map((each, at) => ({ key: each.code + at, bad: each.code !== "certificate-ends", content: <ProblemDetails problem={each} /> }));
+    .map((each, at) => ({ key: each.code + at, bad: !WARNINGS.has(each.code), content: <ProblemDetails problem={each} /> }));
   if (health.state === "NOT_SERVING" && found.length === 0) {
     found.push({ key: "starting", bad: true, content: <p>The node is starting and does not serve clients yet.</p> });
   }
@@ -94,6 +97,12 @@ const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
   "under-replicated": ["All nodes", link("nodes")],
   "groups-offline": ["All nodes", link("nodes")],
   "no-majority": ["All nodes", link("nodes")],
+  "consumer-lag-growing": ["Consumer groups", link("topics", "groups")],
+  "circuit-breaker-open": ["All routes", link("routes")],
+  "transactions-stuck": ["All transactions", link("transactions")],
+  "transactions-parked": ["All transactions", link("transactions")],
+  "queue-backlog-growing": ["Longest queues", linkWithParams({ sort: "ready", reverse: "true" }, "queues")],
+  "znodes-near-limit": ["Znodes", link("coordination")],
   "memory-low": ["Queues with the most unacked messages", linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };
 
@@ -103,12 +112,12 @@ function ProblemDetails({ problem: { code, problem, advice } }: { problem: Probl
     <>
       <p>
         <strong>
-          <Text value={problem} />
+          <Text value={problem} max={MAX_MESSAGE_LENGTH} />
           {/[.!?]$/.test(problem) ? "" : "."}
         </strong>
       </p>
       <p>
-        <Text value={advice} /> {related !== undefined && <a href={related[1]}>{related[0]}</a>}
+        <Text value={advice} max={MAX_MESSAGE_LENGTH} /> {related !== undefined && <a href={related[1]}>{related[0]}</a>}
       </p>
     </>
   );

@@ -6,11 +6,12 @@ import { useLive } from "./live";
 import { protectedScopes, NoService } from "./banners";
 import { TimeRangeTitle, useMetricHistory } from "./time-range";
 import { Plot } from "./plot";
+import { ProtocolCards } from "./protocols";
 
 const perSecond = (n: number) => figure(n) + "/s";
 
 export function Overview() {
-  const { overview, protection } = useLive();
+  const { overview, protection, needsUser } = useLive();
   const metrics = useMetricHistory();
   if (overview === null || protection === null) {
     return null;
@@ -22,6 +23,14 @@ export function Overview() {
       <Tiles overview={overview} protection={protection} />
       <ListenerAccess access={overview.access} />
       {overview.registry.instances === 0 && <NoService overview={overview} namespace="default" />}
+      {!needsUser && (
+        <>
+          <h2>
+            Traffic<small>on all nodes</small>
+          </h2>
+          <ProtocolCards />
+        </>
+      )}
       <RecentEvents />
       <TimeRangeTitle />
       <div class="plots">

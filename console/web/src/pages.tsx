@@ -1,9 +1,10 @@
 import type { ComponentChildren } from "preact";
 import { Administration } from "./administration";
-import { Connection, Connections } from "./connections";
+import { Connections } from "./client-connections";
 import { Coordination } from "./coordination";
 import { Exchange, Exchanges } from "./exchanges";
 import { live } from "./live";
+import { ServiceMap } from "./map/page";
 import { Nodes } from "./nodes";
 import { Overview } from "./overview";
 import { Queue } from "./queue";
@@ -30,6 +31,7 @@ export interface ConsolePage {
 /** All pages, in the order of the navigation. The first is the start page. */
 export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "overview", title: "Overview", section: "", render: () => <Overview /> },
+  { name: "map", title: "Service map", section: "", needsUser: true, render: () => <ServiceMap /> },
 
   { name: "registry", title: "Registry", section: "Services", render: ([service]) => <Registry selected={service || null} /> },
   { name: "routes", title: "Routes", section: "Services", render: () => <Routes /> },
@@ -43,7 +45,7 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "coordination", title: "Coordination", section: "Data", render: (names) => <Coordination names={names} /> },
 
   { name: "nodes", title: "Nodes", section: "Cluster", render: () => <Nodes /> },
-  { name: "connections", title: "Connections", section: "Cluster", needsUser: true, render: ([id]) => (id ? <Connection key={id} id={id} /> : <Connections />) },
+  { name: "connections", title: "Connections", section: "Cluster", needsUser: true, render: ([id = ""]) => <Connections id={id} /> },
   { name: "admin", title: "Administration", section: "Cluster", needsUser: true, render: (names) => <Administration names={names} /> },
 ];
 

@@ -6,6 +6,7 @@ import { count, pluralize } from "./format";
 import { usePolled } from "./polling";
 import { Instances } from "./instances";
 import { useLive } from "./live";
+import { ServiceTraffic } from "./map/page";
 import { ProtectionBanner, protectedScopes, NoService } from "./banners";
 import { SortableHeading, Pager, pageOf, useListControls, type ListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
@@ -13,7 +14,7 @@ import { Subscribers } from "./subscribers";
 import { Text } from "./text";
 
 export function Registry({ selected }: { selected: string | null }) {
-  const { overview, protection, epoch, namespace } = useLive();
+  const { overview, protection, epoch, namespace, needsUser } = useLive();
   const list = useListControls("name");
   const { value: services } = usePolled("services of " + namespace, () => api.services(namespace), epoch);
   useEffect(() => {
@@ -53,6 +54,7 @@ export function Registry({ selected }: { selected: string | null }) {
         </div>
         <div class="detail">
           {selected !== null && <Instances key={namespace + "/" + selected} namespace={namespace} service={selected} />}
+          {selected !== null && !needsUser && <ServiceTraffic service={selected} />}
           <Subscribers namespace={namespace} service={selected} />
           <Changes service={selected} />
         </div>
@@ -101,6 +103,7 @@ function Services({ list, page, selected, protection }: ServicesProps) {
             {page.items.map((each) => (
               <tr key={each.service} class={each.service === selected ? "selected" : ""}>
                 <th scope="row" class="name">
+                  <span aria-hidden="true" class={"status " + (each.up === 0 ? "bad" : each.up < each.instances ? "warn" : "ok")} />
                   <a data-row class="row" href={to(each.service)} aria-current={each.service === selected ? "true" : undefined}>
                     <Text value={each.service} />
                   </a>

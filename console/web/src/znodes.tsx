@@ -4,8 +4,10 @@ import { api, ZNODE_PAGE_SIZE, type ZnodeSummary, type Znode } from "./api";
 import { ago, bytes, count, pluralize, dateTime, span } from "./format";
 import { usePolled } from "./polling";
 import { indented } from "./json";
+import { live } from "./live";
 import { onRowKeyDown } from "./search";
 import { Payload, Text } from "./text";
+import { ZnodeActions } from "./znode-actions";
 
 const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
@@ -19,16 +21,20 @@ export function Znodes({ path }: { path: string }) {
    */
   const [cursors, setCursors] = useState([""]);
   useEffect(() => setCursors([""]), [path]);
+  const [epoch, setEpoch] = useState(0);
   const after = cursors.at(-1) ?? "";
   const { value: znode, notFound, problem } = usePolled(
     "znode " + JSON.stringify([path, after]),
     () => api.znode(path, after),
-    0,
+    epoch,
     POLL_INTERVAL_MS,
   );
   return (
     <>
-      <Breadcrumbs path={path} />
+      <div class="coordination-bar">
+        <Breadcrumbs path={path} />
+        {znode !== null && live.canWrite && <ZnodeActions znode={znode} exists={!notFound} onClosed={() => setEpoch(epoch + 1)} />}
+      </div>
       {notFound ? (
         <p class="panel notice">This znode does not exist.</p>
       ) : problem !== "" ? (

@@ -65,6 +65,26 @@ export type InstanceDetails = Instance & {
   attributes: Texts;
 };
 /**
+ * The traffic of each protocol.
+ */
+export type Protocols = Page & {
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  items: ProtocolTraffic[];
+};
+/**
+ * The connections of all protocols and nodes.
+ */
+export type ClientConnections = Page & {
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  items: ClientConnection[];
+};
+/**
  * The subscribers with the longest lag, and the totals.
  */
 export type Subscribers = Page & {
@@ -174,6 +194,10 @@ export type RouteList = Page & {
   revision: number;
   totals: RouteTotals;
   items: RouteSummary[];
+  /**
+   * With `cluster=true`, the number of nodes whose stats are missing.
+   */
+  missingNodes: number;
 };
 /**
  * A gateway route, with its timeouts.
@@ -1300,6 +1324,120 @@ export interface Subscriber {
   behindMs: number;
 }
 /**
+ * The traffic of one protocol since each node started.
+ */
+export interface ProtocolTraffic {
+  protocol: string;
+  connections: number;
+  requests: number;
+  errors: number;
+  /**
+   * Per second, over the last 5 to 10 s.
+   */
+  requestRate: number;
+  errorRate: number;
+}
+/**
+ * An open connection of any protocol. Unknown strings are empty.
+ */
+export interface ClientConnection {
+  node: string;
+  /**
+   * Unique within one run of the node.
+   */
+  id: number;
+  protocol: string;
+  address: string;
+  localPort: number;
+  /**
+   * The name that the client reports.
+   */
+  client: string;
+  /**
+   * For HTTP and gRPC, the user of the latest request.
+   */
+  user: string;
+  namespace: string;
+  vhost: string;
+  /**
+   * The id of its messaging connection or ZooKeeper session.
+   */
+  reference: string;
+  connectedAtMs: number;
+  requests: number;
+  errors: number;
+  /**
+   * Per second, over the last 5 to 10 s.
+   */
+  requestRate: number;
+  errorRate: number;
+}
+/**
+ * A vertex of the service map.
+ */
+export interface MapVertex {
+  id: string;
+  /**
+   * A CLIENT or an EXTERNAL address matches no registered service.
+   */
+  kind: "SERVICE" | "CLIENT" | "EXTERNAL" | "ROUTE" | "QUEUE" | "EXCHANGE" | "TOPIC" | "CONSUMER_GROUP";
+  name: string;
+  /**
+   * The virtual host of a queue or an exchange, or the user and host of a client.
+   */
+  detail: string;
+  instances?: number;
+  up?: number;
+  /**
+   * The ready messages of a queue.
+   */
+  backlog?: number;
+}
+/**
+ * An edge of the service map, in the direction of its requests or messages.
+ */
+export interface MapEdge {
+  from: string;
+  to: string;
+  kind: "REQUEST" | "WRITE" | "READ" | "TRANSACTION" | "BINDING" | "DEAD_LETTER";
+  /**
+   * The evidence by which its ends were taken for services.
+   */
+  matchedBy: ("NAME" | "USER" | "ADDRESS")[];
+  /**
+   * Requests, messages, records or branches. Absent if they are not counted.
+   */
+  total?: number;
+  /**
+   * Per second, over the last 5 to 10 s.
+   */
+  rate?: number;
+  /**
+   * Responses of a route with a status of 500 or above, or failed batches of a producer, per second.
+   */
+  errorRate?: number;
+  /**
+   * Messages or records that wait for the reader. Absent if unknown.
+   */
+  lag?: number;
+}
+/**
+ * The service map of a namespace.
+ */
+export interface ServiceMap {
+  namespace: string;
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  /**
+   * The number of edges and unconnected services beyond `limit`.
+   */
+  omitted: number;
+  vertices: MapVertex[];
+  edges: MapEdge[];
+}
+/**
  * A scheduled call to a service.
  */
 export interface Job {
@@ -1419,6 +1557,18 @@ export interface Topic {
    * The partitions that count with their last known size, or not at all.
    */
   unavailablePartitions: number;
+  /**
+   * Number of consumer groups with an offset in the topic; -1 while unknown.
+   */
+  groups: number;
+  /**
+   * The highest lag of these groups, in records; -1 while unknown.
+   */
+  lag: number;
+  /**
+   * Their highest lag in time; -1 while unknown.
+   */
+  lagMs: number;
 }
 /**
  * The partitions and settings of a topic.
@@ -1498,6 +1648,22 @@ export interface ConsumerGroup {
   name: string;
   state: string;
   protocol: string;
+  /**
+   * Number of members; -1 while unknown.
+   */
+  members: number;
+  /**
+   * The topics with a committed offset.
+   */
+  topics: string[];
+  /**
+   * Number of unread records; -1 while unknown.
+   */
+  lag: number;
+  /**
+   * Age of the oldest unread record; -1 while unknown.
+   */
+  lagMs: number;
 }
 /**
  * The members and committed offsets of a consumer group.
@@ -1530,6 +1696,10 @@ export interface CommittedOffset {
    * Number of unread records.
    */
   lag: number;
+  /**
+   * Age of the first unread record; -1 while unknown.
+   */
+  lagMs: number;
 }
 /**
  * A reset of the offsets of a consumer group.
@@ -1915,7 +2085,7 @@ export interface ImportedDefinitions {
   closed?: string[];
 }
 /**
- * A gateway route, with this node's stats since its start.
+ * A gateway route, with the stats of this node or of all nodes, each since its start.
  */
 export interface RouteSummary {
   id: string;
@@ -1938,6 +2108,18 @@ export interface RouteSummary {
    * A latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on.
    */
   times: number[];
+  /**
+   * Requests by the first digit of their status; at index 0, those whose client disconnected.
+   */
+  statuses: number[];
+  /**
+   * The worst state of its circuit breaker on the counted nodes.
+   */
+  breaker: "NONE" | "CLOSED" | "HALF_OPEN" | "OPEN";
+  /**
+   * Whether the discovery locator made the route. It cannot be edited.
+   */
+  discovered: boolean;
 }
 /**
  * The stats of all gateway routes together.
@@ -2299,6 +2481,17 @@ export interface Removed {
 export interface Cache {
   name: string;
   keys: number;
+}
+/**
+ * A key of a shared cache.
+ */
+export interface CacheKey {
+  key: string;
+  /**
+   * A removed key is listed as EXPIRED for a while.
+   */
+  state: "CACHED" | "LOADING" | "EXPIRED";
+  expiresAtMs: number;
 }
 /**
  * A cached value.

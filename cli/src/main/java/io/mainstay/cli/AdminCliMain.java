@@ -38,6 +38,7 @@ public final class AdminCliMain {
         CommandTree tree =
                 new CommandTree(root, all ? List.of() : List.of(arguments))
                         .add("status", StatusCommand::new)
+                        .add("top", TopCommand::new)
                         .add("server", SavedServerCli::new)
                         .add("registry", RegistryCli::new)
                         .add("user", UserCli::new)

@@ -76,7 +76,7 @@ class SaleTest {
 
     /// The button is disabled at first. A buyer who solves the challenge gets a lamp and pays.
     @Test
-    void aPersonBuysOnThePage() {
+    void aPersonBuysOnThePageAndTheMapShowsEveryEdge() throws Exception {
         try (JavaProcess sale = sale("--keep");
                 HeadlessBrowser browser = HeadlessBrowser.open()) {
             Pattern address = Pattern.compile("The sale: (\\S+)");
@@ -103,6 +103,36 @@ class SaleTest {
             browser.awaitText("#said", "It is yours");
             browser.click("Pay");
             browser.awaitText("#said", "Paid. Thank you.");
+            assertServiceMap(sale, browser);
         }
+    }
+
+    private static void assertServiceMap(JavaProcess sale, HeadlessBrowser browser)
+            throws Exception {
+        Matcher console = Pattern.compile("The service map: (\\S+)/#/map").matcher(sale.log());
+        assertThat(console.find()).isTrue();
+        String url = console.group(1);
+        String last = "service:ORDER TRANSACTION service:NOTIFICATION";
+        Conditions.await(
+                "the notification",
+                Duration.ofMinutes(1),
+                () -> ServiceMapView.read(url, "").edges().containsKey(last));
+        assertThat(ServiceMapView.read(url, "").edges())
+                .containsOnlyKeys(
+                        "route:page REQUEST service:PRODUCT",
+                        "route:orders REQUEST service:ORDER",
+                        "route:payments REQUEST service:PAYMENT",
+                        "service:ORDER WRITE queue:sale.wishes:/",
+                        "queue:sale.wishes:/ READ service:ORDER",
+                        "service:ORDER WRITE exchange:sale.unpaid:/",
+                        "exchange:sale.unpaid:/ BINDING queue:sale.unpaid:/",
+                        "queue:sale.unpaid:/ READ service:ORDER",
+                        "service:PAYMENT TRANSACTION service:ORDER",
+                        "service:PAYMENT TRANSACTION service:STOCK",
+                        "service:PAYMENT TRANSACTION service:PAYMENT",
+                        last);
+        browser.navigate(url + "/#/map");
+        browser.awaitText(".vertex", "NOTIFICATION");
+        browser.saveScreenshot(Path.of("target", "sale-map.png"));
     }
 }

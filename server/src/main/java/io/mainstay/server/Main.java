@@ -5,6 +5,7 @@ import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
 import io.mainstay.cli.CompleteNamesCommand;
 import io.mainstay.cli.StatusCommand;
+import io.mainstay.cli.TopCommand;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
@@ -99,6 +100,7 @@ public final class Main implements Runnable {
                 new CommandTree(new CommandLine(new Main()), arguments)
                         .add("start", () -> new StartCommand(starter))
                         .add("status", StatusCommand::new)
+                        .add("top", TopCommand::new)
                         .add("server", SavedServerCli::new)
                         .add("registry", RegistryCli::new)
                         .add("transaction", TransactionCli::new)

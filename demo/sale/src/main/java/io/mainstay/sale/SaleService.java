@@ -5,6 +5,8 @@ import io.mainstay.client.lock.LockClient;
 import io.mainstay.transactions.client.Barrier;
 import io.mainstay.transactions.client.TransactionClient;
 
+import org.springframework.amqp.rabbit.connection.ConnectionNameStrategy;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,8 +27,14 @@ public class SaleService {
     }
 
     @Bean
-    TransactionClient transactions(Terms terms) {
-        return TransactionClient.to(terms.transactions());
+    TransactionClient transactions(Terms terms, @Value("${spring.application.name}") String name) {
+        return TransactionClient.to(terms.transactions()).named(name);
+    }
+
+    /// All services of the demo have one address, so only a name tells their connections apart.
+    @Bean
+    ConnectionNameStrategy connectionName(@Value("${spring.application.name}") String name) {
+        return factory -> name;
     }
 
     /// The client for the node's counters and Bloom filters.

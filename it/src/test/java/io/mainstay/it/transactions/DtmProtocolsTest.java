@@ -249,6 +249,27 @@ class DtmProtocolsTest {
     }
 
     @Test
+    void grpcCallsAndErrorsAreCounted() throws Exception {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", node.dtmGrpcPort())
+                        .usePlaintext()
+                        .userAgent("counted")
+                        .build();
+        try {
+            FakeGrpcBranchService.call(channel, "NewGid", new byte[0]);
+            assertThatThrownBy(() -> FakeGrpcBranchService.call(channel, "Submit", new byte[0]))
+                    .hasMessageContaining("INVALID_ARGUMENT");
+            String url = node.httpUrl() + "/api/v1/traffic/connections?name=counted";
+            Conditions.await(
+                    "the counts",
+                    TIMEOUT,
+                    () -> TestHttp.get(url).body().contains("\"requests\":2,\"errors\":1"));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
     void topicsSpeakGrpc() throws Exception {
         String address = stock.address("shop.Stock/Paid");
         FakeGrpcBranchService.call(dtm, "Subscribe", topic("paid", address));

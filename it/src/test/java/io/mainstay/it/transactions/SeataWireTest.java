@@ -114,6 +114,29 @@ class SeataWireTest {
     }
 
     @Test
+    void branchesAndErrorsAreCountedByApplication() throws Exception {
+        String xid = tm("checkout").begin();
+        long branch = instance("warehouse").addBranch(xid, XA);
+        assertThat(instance("mistaken").reportXaBranch(xid, branch, PREPARE_FAILED)).isFalse();
+
+        assertThat(traffic("map?name=checkout"))
+                .contains("\"from\":\"client:checkout\",\"to\":\"client:warehouse\"");
+        assertThat(traffic("connections?name=warehouse")).contains("\"requests\":2,\"errors\":0");
+        assertThat(traffic("connections?name=mistaken")).contains("\"requests\":2,\"errors\":1");
+    }
+
+    private static String traffic(String path) throws Exception {
+        return TestHttp.call(
+                        "GET",
+                        node.httpUrl() + "/api/v1/traffic/" + path,
+                        "",
+                        "application/json",
+                        "Authorization",
+                        "Bearer " + token)
+                .body();
+    }
+
+    @Test
     void aTmKeepsItsPermissionsWhenItsConnectionRegistersAnRm() throws IOException {
         SeataWireClient both = tm("both");
         assertThat(both.registerRm("both")).isTrue();

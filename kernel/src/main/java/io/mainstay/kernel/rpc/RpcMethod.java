@@ -92,6 +92,9 @@ public record RpcMethod<Q, A>(
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int ELECT_PREFERRED_LEADER = 200;
+        public static final int TRAFFIC_PROTOCOLS = 241;
+        public static final int TRAFFIC_CONNECTIONS = 242;
+        public static final int TRAFFIC_FLOWS = 243;
 
         public static final int HEALTH_FINDINGS = 234;
         public static final int TOPIC_UNREAD_TIMES = 235;

@@ -18,6 +18,7 @@ import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
+import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.head.web.GuardedDownloader;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -64,6 +65,7 @@ import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.trace.NodeTracing;
+import io.mainstay.server.traffic.ClusterTrafficCollector;
 import io.vertx.core.Vertx;
 
 import org.jspecify.annotations.Nullable;
@@ -278,6 +280,8 @@ public final class ServerNode implements StartedNode {
                         core, config.nodeId(), config.values().number("amqp.max-connections")));
         services.register(NodeBackup.class, backupWriter);
         services.register(Vertx.class, vertx);
+        ClusterTrafficCollector.start(
+                services, config.nodeId(), new TrafficMonitor(core.platform().clock(), metrics));
         registerOutboundServices(config, core, vertx);
         heads.start(
                 config.modules().heads(),

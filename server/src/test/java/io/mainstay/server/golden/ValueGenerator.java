@@ -13,15 +13,18 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -46,6 +49,9 @@ final class ValueGenerator {
 
     private final List<Long> ids = new ArrayList<>(List.of(0L, 1L, 1L, 1L, 2L));
 
+    /// The arguments of the generic records that are being generated.
+    private final Map<Type, Type> typeArguments = new HashMap<>();
+
     ValueGenerator(long seed, boolean related) {
         this.random = new Random(seed);
         this.related = related;
@@ -65,6 +71,9 @@ final class ValueGenerator {
     private Object value(Type type, String field, int depth) throws ReflectiveOperationException {
         if (depth > MAX_DEPTH) {
             throw new IllegalArgumentException("nested too deeply");
+        }
+        if (type instanceof TypeVariable<?>) {
+            return value(Objects.requireNonNull(typeArguments.get(type)), field, depth);
         }
         if (type instanceof ParameterizedType generic) {
             return container(generic, field, depth);
@@ -174,6 +183,12 @@ final class ValueGenerator {
             throws ReflectiveOperationException {
         Type raw = type.getRawType();
         Type[] arguments = type.getActualTypeArguments();
+        if (raw instanceof Class<?> generic && generic.isRecord()) {
+            for (int i = 0; i < arguments.length; i++) {
+                typeArguments.put(generic.getTypeParameters()[i], arguments[i]);
+            }
+            return record(generic, depth);
+        }
         boolean empty = random.nextInt(4) == 0;
         if (raw == Map.class || raw == SequencedMap.class || raw == SortedMap.class) {
             Map<Object, Object> map =

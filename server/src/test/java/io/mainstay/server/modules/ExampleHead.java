@@ -58,7 +58,8 @@ final class ExampleHead implements HeadFactory {
         String greeting = context.settings().text("probe.greeting");
         VisitCounter visits = context.services().get(VisitCounter.class);
         TcpServer<Connection> server =
-                new TcpServer<>("probe", new TcpLimits(100, Duration.ofMinutes(1)));
+                new TcpServer<>(
+                        context.traffic("probe"), new TcpLimits(100, Duration.ofMinutes(1)));
         Endpoint endpoint;
         try {
             endpoint =

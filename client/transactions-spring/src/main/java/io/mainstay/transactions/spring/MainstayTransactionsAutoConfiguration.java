@@ -63,7 +63,9 @@ public class MainstayTransactionsAutoConfiguration {
         // Avoid the properties bean: injecting it would create it before other beans can customize
         // it.
         return TransactionClient.to(
-                environment.getProperty("mainstay.transactions.node", "http://localhost:36789"));
+                        environment.getProperty(
+                                "mainstay.transactions.node", "http://localhost:36789"))
+                .named(environment.getProperty("spring.application.name", ""));
     }
 
     @Bean

@@ -49,8 +49,10 @@ public final class TransactionClient {
                     .build();
     private final URI base;
     private final String authorization;
+    private final String application;
 
-    private TransactionClient(URI base, String authorization) {
+    private TransactionClient(URI base, String authorization, String application) {
+        this.application = application;
         this.base = base;
         this.authorization = authorization;
     }
@@ -68,7 +70,13 @@ public final class TransactionClient {
                                         .encodeToString(user.getBytes(StandardCharsets.UTF_8));
         String host = uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
         return new TransactionClient(
-                URI.create(uri.getScheme() + "://" + host + "/api/dtmsvr/"), authorization);
+                URI.create(uri.getScheme() + "://" + host + "/api/dtmsvr/"), authorization, "");
+    }
+
+    /// Returns a client that sends this name as its `User-Agent`, by which the node's service map recognizes the application.
+    public TransactionClient named(String applicationName) {
+        return new TransactionClient(
+                base, authorization, applicationName.replaceAll("[^ -~]", "?"));
     }
 
     /// Creates a saga with a random gid.
@@ -200,6 +208,9 @@ public final class TransactionClient {
                 HttpRequest.newBuilder(uri)
                         .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
+        if (!application.isEmpty()) {
+            request.header("User-Agent", application);
+        }
         return authorization.isEmpty() ? request : request.header("Authorization", authorization);
     }
 }

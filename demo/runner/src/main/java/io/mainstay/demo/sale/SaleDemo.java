@@ -120,6 +120,7 @@ public final class SaleDemo implements Callable<Integer> {
                     System.out.printf(
                             "The sale: %s   It opens in %d s. Press Ctrl-C to stop everything.%n",
                             shop, KEEP_OPENING_DELAY_MS / 1_000);
+                    System.out.printf("The service map: %s/#/map%n", node.httpUrl());
                     Thread.currentThread().join();
                 }
                 runSale(progress, node, services, shop);

@@ -2,6 +2,7 @@ package io.mainstay.coordination.api;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -74,4 +75,19 @@ public interface SharedCaches {
 
     /// Returns the number of keys per cache, including expired ones.
     Map<String, Integer> sizes();
+
+    /// Returns the keys of a cache, including expired ones.
+    List<String> keys(String cache);
+
+    KeyStatus status(String cache, String key);
+
+    /// @param expiresAtMs the end of the value's lifetime or of the load
+    record KeyStatus(State state, long expiresAtMs) {
+        public enum State {
+            CACHED,
+            LOADING,
+            /// Also the state of a key that was removed or never stored.
+            EXPIRED
+        }
+    }
 }

@@ -242,8 +242,7 @@ final class SharedCacheService implements SharedCaches {
 
     @Override
     public LookupResult.@Nullable Hit peek(String cache, String key) {
-        Znode node = coordination.tree().find(path(cache, key));
-        CacheEntry entry = node == null ? CacheEntry.EMPTY : CacheEntry.decode(node.data());
+        CacheEntry entry = entry(cache, key);
         return entry.kind() == Kind.TEXT && entry.expiresAtMs() > clock.wallMs()
                 ? new LookupResult.Hit(entry.value())
                 : null;
@@ -349,5 +348,34 @@ final class SharedCacheService implements SharedCaches {
                                             cache.children().size()));
         }
         return sizes;
+    }
+
+    @Override
+    public List<String> keys(String cache) {
+        List<String> keys = new ArrayList<>();
+        Znode parent = coordination.tree().find(ROOT + "/" + encodeSegment(cache));
+        if (parent != null) {
+            parent.children()
+                    .forEach(
+                            key -> keys.add(URLDecoder.decode(key.name(), StandardCharsets.UTF_8)));
+        }
+        return keys;
+    }
+
+    @Override
+    public KeyStatus status(String cache, String key) {
+        CacheEntry entry = entry(cache, key);
+        KeyStatus.State state =
+                switch (entry.expiresAtMs() > clock.wallMs() ? entry.kind() : Kind.NONE) {
+                    case TEXT -> KeyStatus.State.CACHED;
+                    case TASK -> KeyStatus.State.LOADING;
+                    case NONE -> KeyStatus.State.EXPIRED;
+                };
+        return new KeyStatus(state, entry.expiresAtMs());
+    }
+
+    private CacheEntry entry(String cache, String key) {
+        Znode node = coordination.tree().find(path(cache, key));
+        return node == null ? CacheEntry.EMPTY : CacheEntry.decode(node.data());
     }
 }

@@ -78,7 +78,18 @@ public interface ClientConnections {
             String state,
             FieldTable clientProperties,
             long bytesIn,
-            long bytesOut) {}
+            long bytesOut) {
+
+        /// Returns the name that the client gave its connection, or else that of its library; empty if neither is known.
+        public String clientName() {
+            for (String property : List.of("connection_name", "product")) {
+                if (clientProperties.get(property) instanceof String text && !text.isEmpty()) {
+                    return text;
+                }
+            }
+            return "";
+        }
+    }
 
     /// @param name the connection's name followed by ` (number)`
     record ChannelInfo(

@@ -15,6 +15,11 @@ import java.nio.ByteBuffer;
 ///     false
 public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional, boolean zstd) {
 
+    /// Returns the number of records that a well-formed batch declares.
+    public static int recordCount(ByteBuffer batch) {
+        return batch.getInt(batch.position() + BatchHeader.COUNT_AT);
+    }
+
     /// @param batch from its position to its limit; any bytes
     public static BatchEnvelope of(ByteBuffer batch) {
         Rejected malformed = BatchRules.validateFraming(batch);

@@ -10,7 +10,9 @@ import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
+import io.mainstay.head.tcp.TcpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -59,6 +61,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     private final SingleWriterCounter bytesIn = new SingleWriterCounter();
     private final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private Phase phase = Phase.HANDSHAKE;
+    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
     private @Nullable Transport transport;
     private @Nullable AmqpHandshake handshake;
 
@@ -85,6 +88,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
+        traffic = TcpServer.trafficOf(pipeline.channel());
         pipeline.addLast(decoder, this);
     }
 
@@ -155,6 +159,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     public void onFrame(int type, int channel, ByteBuf payload) {
         if (phase == Phase.CLOSED) {
             return;
+        }
+        if (type == FrameType.METHOD) {
+            traffic.onRequest();
         }
         try {
             if (type == FrameType.HEARTBEAT) {
@@ -241,6 +248,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                 && !error.code().closesConnection()
                 && running != null
                 && running.closeChannel(channel, id, error)) {
+            traffic.onError();
             scheduleIteration();
             return;
         }
@@ -253,6 +261,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     void close(ReplyCode code, String text, int failedMethodId) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
+        }
+        if (code != ReplyCode.CONNECTION_FORCED) {
+            traffic.onError();
         }
         boolean canSendClose = phase != Phase.HANDSHAKE || handshake().canReceiveClose();
         releaseResources();
@@ -500,6 +511,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             LOG.debug(
                     "Dropped a task for AMQP connection {}: its event loop has shut down", peer());
         }
+    }
+
+    ClientTraffic traffic() {
+        return traffic;
     }
 
     Transport transport() {

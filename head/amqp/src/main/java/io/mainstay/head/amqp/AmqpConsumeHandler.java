@@ -4,6 +4,7 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -218,6 +219,7 @@ final class AmqpConsumeHandler {
                                 ? ackHandler.nextAutoAckTag()
                                 : ackHandler.addUnacked(queue, delivery.sequence());
                 ackHandler.traceDelivery(queue, delivery, "get", tag, autoAck);
+                channel.connection().traffic().flow(FlowKind.QUEUE_READ, queue.name()).add(1);
                 channel.out()
                         .basicGetOk(
                                 channel.number(),

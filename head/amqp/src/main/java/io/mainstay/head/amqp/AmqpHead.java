@@ -7,6 +7,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -46,7 +47,8 @@ public final class AmqpHead implements Head {
                 PublishAlarm.never(),
                 FencingTokenValidator.NONE,
                 HalfMessageStore.NONE,
-                new CommitGate());
+                new CommitGate(),
+                ProtocolTraffic.untracked("amqp"));
     }
 
     /// Starts the listener and returns once it accepts clients.
@@ -61,12 +63,13 @@ public final class AmqpHead implements Head {
             PublishAlarm alarm,
             FencingTokenValidator fences,
             HalfMessageStore heldMessages,
-            CommitGate commits)
+            CommitGate commits,
+            ProtocolTraffic traffic)
             throws PortUnavailableException {
         // No idle timeout: heartbeats and the handshake timeout close idle sockets.
         TcpServer<AmqpConnection> server =
                 new TcpServer<>(
-                        "amqp",
+                        traffic,
                         new TcpLimits(
                                 config.maxConnections() + AmqpLimits.SPARE_SOCKETS, Duration.ZERO));
         DirectReplyRouter replies = new DirectReplyRouter(messaging.replyForwarder());

@@ -144,7 +144,8 @@ public final class AmqpHeadFactory implements HeadFactory {
                         context.services()
                                 .find(HalfMessageStore.class)
                                 .orElse(HalfMessageStore.NONE),
-                        context.services().get(CommitGate.class));
+                        context.services().get(CommitGate.class),
+                        context.traffic("amqp"));
         context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
         return head;
     }

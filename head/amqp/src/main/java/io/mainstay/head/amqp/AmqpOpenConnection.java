@@ -9,6 +9,8 @@ import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.traffic.ClientIdentity;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientPermissions;
@@ -90,6 +92,10 @@ final class AmqpOpenConnection {
         this.blocker =
                 new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
         shared.messaging().clients().onOpened(view);
+        traffic()
+                .identify(
+                        new ClientIdentity(
+                                peer.user(), "", peer.vhost(), view.info().clientName(), id));
     }
 
     // Frame handling.
@@ -366,6 +372,10 @@ final class AmqpOpenConnection {
 
     AmqpConnection.Transport transport() {
         return connection.transport();
+    }
+
+    ClientTraffic traffic() {
+        return connection.traffic();
     }
 
     AmqpSharedState shared() {

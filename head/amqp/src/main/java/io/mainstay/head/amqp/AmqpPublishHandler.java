@@ -3,6 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod.BasicPublish;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
@@ -120,6 +121,7 @@ final class AmqpPublishHandler implements PublishListener {
                 route(vhost, exchange, content);
             }
             publishHeld(content);
+            recordFlows(targets);
             return false;
         }
         route(vhost, exchange, content);
@@ -131,7 +133,7 @@ final class AmqpPublishHandler implements PublishListener {
             handleUnroutable(content);
         } else {
             pendingCount++;
-            stats.recordRouted(publish.exchange(), targets.size());
+            recordRouted(publish.exchange(), targets);
             long tag = confirms == null ? NO_CONFIRM_TAG : confirms.add();
             PublishListener listener =
                     spans == null ? this : spans.wrapListener(content.span(), targets.size(), this);
@@ -235,6 +237,9 @@ final class AmqpPublishHandler implements PublishListener {
     @Override
     public void onPublishOutcome(long sequence, PublishOutcome outcome) {
         pendingCount--;
+        if (outcome != PublishOutcome.CONFIRMED) {
+            channel.connection().traffic().onError();
+        }
         if (sequence != NO_CONFIRM_TAG && confirms != null) {
             boolean confirmed = outcome == PublishOutcome.CONFIRMED;
             confirms.complete(sequence, confirmed);
@@ -247,12 +252,28 @@ final class AmqpPublishHandler implements PublishListener {
         }
     }
 
-    /// Records the stats of a transactional publish that is routed to the given number of queues.
-    void recordTransactionalPublish(AmqpContent content, int queues) {
-        if (queues > 0) {
-            stats.recordRouted(content.publish().exchange(), queues);
+    /// Records the stats of a transactional publish that is routed to the given queues.
+    void recordTransactionalPublish(AmqpContent content, List<QueueView> queues) {
+        if (!queues.isEmpty()) {
+            recordRouted(content.publish().exchange(), queues);
         } else {
             stats.recordUnroutable(content.publish().mandatory());
+        }
+    }
+
+    private void recordRouted(String exchange, List<QueueView> queues) {
+        stats.recordRouted(exchange, queues.size());
+        recordFlows(queues);
+    }
+
+    private void recordFlows(List<QueueView> queues) {
+        for (int i = 0; i < queues.size(); i++) {
+            QueueView queue = queues.get(i);
+            FlowKind kind =
+                    queue.type() == QueueView.Type.DELAYED
+                            ? FlowKind.DELAYED_WRITE
+                            : FlowKind.QUEUE_WRITE;
+            channel.connection().traffic().flow(kind, queue.name()).add(1);
         }
     }
 

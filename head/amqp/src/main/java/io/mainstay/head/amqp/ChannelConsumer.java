@@ -3,6 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -164,6 +165,7 @@ final class ChannelConsumer implements DeliveryListener {
             recordUnacked(delivery.sequence());
         }
         lastServedAt = consumeHandler.countDelivery();
+        channel.connection().traffic().flow(FlowKind.QUEUE_READ, queue.name()).add(1);
         ackHandler.traceDelivery(queue, delivery, "deliver", tag, options.autoAck());
         channel.out()
                 .basicDeliver(

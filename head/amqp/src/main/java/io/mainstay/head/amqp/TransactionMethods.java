@@ -106,7 +106,7 @@ final class TransactionMethods {
         List<Transaction.PendingPublish> published = new ArrayList<>();
         for (BufferedPublish buffered : committing) {
             Check.present(publishHandler, "not wired")
-                    .recordTransactionalPublish(buffered.content(), buffered.targets().size());
+                    .recordTransactionalPublish(buffered.content(), buffered.targets());
             if (!buffered.targets().isEmpty()) {
                 published.add(
                         new Transaction.PendingPublish(buffered.content(), buffered.targets()));

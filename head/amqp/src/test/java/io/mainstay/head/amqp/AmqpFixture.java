@@ -5,6 +5,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -56,7 +57,8 @@ final class AmqpFixture implements AutoCloseable {
                         alarm,
                         (_, lock, token) -> lock.equals("held") && token == 7,
                         HalfMessageStore.NONE,
-                        new CommitGate());
+                        new CommitGate(),
+                        ProtocolTraffic.untracked("amqp"));
     }
 
     ConnectionFactory factory() {

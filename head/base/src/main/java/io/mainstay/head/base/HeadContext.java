@@ -5,6 +5,8 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,11 @@ public record HeadContext(
     public Authenticator authenticator(ClientProtocol protocol) {
         return new AccessAuthenticator(
                 services.get(AccessControl.class), !loopback, logins.of(protocol));
+    }
+
+    /// Returns the counters of a protocol, for its server.
+    public ProtocolTraffic traffic(String protocol) {
+        return services.get(TrafficMonitor.class).protocol(protocol);
     }
 
     /// Returns the URL of the named port, or an empty string if it is not open now.

@@ -1,6 +1,7 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionOutcome;
 
@@ -16,6 +17,8 @@ interface DtmExchange {
     String RESULT = "dtm_result";
 
     Principal principal();
+
+    ClientTraffic traffic();
 
     /// Returns the namespace of the request, which is the home of its user.
     default String namespace() {

@@ -2,6 +2,7 @@ package io.mainstay.head.dtm;
 
 import io.grpc.Status;
 import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.rpc.UnaryCall;
 import io.vertx.core.buffer.Buffer;
 
@@ -15,6 +16,11 @@ import java.util.function.Function;
 record DtmGrpcExchange(
         UnaryCall call, Principal principal, Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {
+
+    @Override
+    public ClientTraffic traffic() {
+        return call.traffic();
+    }
 
     @Override
     public BranchProtocol protocol() {

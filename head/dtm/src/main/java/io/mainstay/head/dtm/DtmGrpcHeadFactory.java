@@ -72,6 +72,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                         context.authenticator(ClientProtocol.DTM));
         GrpcServer server =
                 new GrpcServer(
+                        context.traffic("dtm-grpc"),
                         new GrpcServer.CallLimits(
                                 context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()),
                                 HEADER_BYTES,

@@ -1,6 +1,8 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.web.HttpTrafficMeter;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
@@ -62,6 +64,11 @@ record DtmHttpExchange(HttpServerRequest http, Principal principal, int maxBytes
     public <T> Consumer<T> onLoop(Consumer<T> callback) {
         Context loop = Vertx.currentContext();
         return outcome -> loop.runOnContext(_ -> callback.accept(outcome));
+    }
+
+    @Override
+    public ClientTraffic traffic() {
+        return HttpTrafficMeter.trafficOf(http);
     }
 
     @Override

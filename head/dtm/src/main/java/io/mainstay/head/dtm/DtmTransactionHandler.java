@@ -126,6 +126,9 @@ final class DtmTransactionHandler {
 
     private void onSubmitted(
             DtmExchange exchange, DtmTransactionRequest request, GlobalTransaction submitted) {
+        if (!submitted.mode().hasRegisteredBranches()) {
+            submitted.branches().forEach(branch -> BranchFlowRecorder.record(exchange, branch));
+        }
         if (request.waitsForResult()) {
             transactions
                     .in(exchange.namespace())
@@ -208,6 +211,13 @@ final class DtmTransactionHandler {
                         fields.string("gid"),
                         branch,
                         exchange.onLoop(
-                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+                                outcome ->
+                                        exchange.onOutcome(
+                                                outcome, _ -> onRegistered(exchange, branch))));
+    }
+
+    private static void onRegistered(DtmExchange exchange, TransactionBranch branch) {
+        exchange.succeed();
+        BranchFlowRecorder.record(exchange, branch);
     }
 }

@@ -4,6 +4,7 @@ import static io.vertx.core.http.HttpMethod.POST;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.traffic.ClientTraffic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,11 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
         @Override
         public Principal principal() {
             return request.principal();
+        }
+
+        @Override
+        public ClientTraffic traffic() {
+            return request.traffic();
         }
 
         @Override

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.ServerServiceDefinition;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.rpc.GrpcServer;
 import io.mainstay.head.rpc.UnaryCall;
 import io.mainstay.transactions.api.BranchCall;
@@ -79,6 +80,7 @@ class DtmGrpcTest {
         var service = ServerServiceDefinition.builder("shop.Stock").addMethod(method).build();
         try (GrpcServer server =
                 new GrpcServer(
+                        ProtocolTraffic.untracked("test"),
                         new GrpcServer.CallLimits(1_024, 8_192, 1),
                         builder -> builder.addService(service))) {
             server.listen("test", "127.0.0.1", 0, null, null);

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 
@@ -13,6 +14,9 @@ interface DownstreamClient {
 
     /// Returns the client's IP address.
     String address();
+
+    /// Returns the counters of the client's connection.
+    ClientTraffic traffic();
 
     /// Returns the host that the client sent the request to.
     String host();

@@ -90,7 +90,9 @@ final class GatewayHead implements Head {
         context.services().get(GatewayStats.class).setBreakers(resources.breakers()::stateOf);
         this.loops =
                 new EventLoopResourceRegistry(resources.poolContext(), context.platform().random());
-        this.server = new TcpServer<>("gateway", new TcpLimits(maxClients, Duration.ZERO));
+        this.server =
+                new TcpServer<>(
+                        context.traffic("gateway"), new TcpLimits(maxClients, Duration.ZERO));
         this.certificates =
                 new SniCertificateStore(
                         context.tls(),

@@ -3,11 +3,13 @@ package io.mainstay.head.gateway;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.tcp.TcpConnection;
+import io.mainstay.head.tcp.TcpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFutureListener;
@@ -59,6 +61,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     private String address = "";
     private String host = "";
     private boolean secure;
+    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
     private @Nullable X509Certificate certificate;
     private boolean requestDone = true;
     private boolean reading;
@@ -88,6 +91,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
+        traffic = TcpServer.trafficOf(pipeline.channel());
         secure = pipeline.get(SslHandler.class) != null || pipeline.get(SniHandler.class) != null;
         pipeline.addLast(this);
     }
@@ -121,6 +125,11 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
 
     ByteBufAllocator allocator() {
         return context().alloc();
+    }
+
+    @Override
+    public ClientTraffic traffic() {
+        return traffic;
     }
 
     @Override
@@ -345,6 +354,10 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
             exchange = null;
             current.onClientDisconnected();
         }
+        if (current == null) {
+            traffic.onRequest();
+        }
+        traffic.onError();
         DirectResponse response =
                 GatewayErrors.of(e.status(), "bad-request", String.valueOf(e.getMessage()), null);
         EventLoopResources loopResources = loop;

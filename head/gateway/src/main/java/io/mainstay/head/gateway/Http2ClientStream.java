@@ -3,10 +3,12 @@ package io.mainstay.head.gateway;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.Http2HeaderConverter;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.mainstay.head.tcp.TcpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,6 +53,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     private final GatewayResources resources;
     private final EventLoopResources loop;
     private final InetSocketAddress remote;
+    private final ClientTraffic traffic;
     private final boolean secure;
     private final @Nullable X509Certificate certificate;
     private @Nullable ChannelHandlerContext context;
@@ -66,11 +69,13 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
             GatewayResources resources,
             EventLoopResources loop,
             InetSocketAddress remote,
+            ClientTraffic traffic,
             boolean secure,
             @Nullable X509Certificate certificate) {
         this.resources = resources;
         this.loop = loop;
         this.remote = remote;
+        this.traffic = traffic;
         this.secure = secure;
         this.certificate = certificate;
     }
@@ -124,6 +129,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                                                                 resources,
                                                                 loop,
                                                                 remote,
+                                                                TcpServer.trafficOf(from.channel()),
                                                                 secure,
                                                                 certificate));
                                     }
@@ -211,6 +217,8 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
             DirectResponse errorResponse =
                     GatewayErrors.of(
                             e.status(), "bad-request", String.valueOf(e.getMessage()), null);
+            traffic.onRequest();
+            traffic.onError();
             writer.writeLocal(errorResponse);
         }
     }
@@ -259,6 +267,11 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
             from.close();
         }
         // Otherwise the codec closes the stream and reports the error to the client.
+    }
+
+    @Override
+    public ClientTraffic traffic() {
+        return traffic;
     }
 
     @Override

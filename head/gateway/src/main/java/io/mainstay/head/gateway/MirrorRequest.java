@@ -4,6 +4,7 @@ import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
@@ -146,6 +147,11 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
     @Override
     public void onWritabilityChanged(boolean writable) {
         // The request is already complete.
+    }
+
+    @Override
+    public ClientTraffic traffic() {
+        return ClientTraffic.UNTRACKED;
     }
 
     @Override

@@ -10,9 +10,12 @@ import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.route.CorsPolicy;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
+import io.mainstay.head.base.traffic.FlowCounter;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.gateway.CircuitBreakerRegistry.CircuitBreaker;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.http1.RequestTargetValidator;
@@ -82,6 +85,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     }
 
     void start() {
+        client.traffic().onRequest();
         resources.requestsInFlight().incrementAndGet();
         selectRoute(null);
     }
@@ -368,6 +372,26 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         return resources.clock().nanoTime() - startNanos;
     }
 
+    private void countResponse(int status) {
+        if (status >= 400) {
+            client.traffic().onError();
+        }
+        if (routeContext != null) {
+            RouteDefinition route = routeContext.route().definition();
+            FlowCounter flow =
+                    client.traffic()
+                            .flowFrom(
+                                    route.id(),
+                                    FlowKind.ROUTE,
+                                    routeContext.route().balance().namespace(),
+                                    route.uri());
+            flow.add(1);
+            if (status >= 500) {
+                flow.addError();
+            }
+        }
+    }
+
     /// @param delivered whether the client received the complete response
     void complete(int status, boolean delivered) {
         if (finished) {
@@ -383,6 +407,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                         elapsedNanos(),
                         routeContext == null ? "" : routeContext.route().id(),
                         routeContext == null ? "" : routeContext.instance());
+        countResponse(status);
         finished = true;
         resources.requestsInFlight().decrementAndGet();
         if (routeContext != null) {

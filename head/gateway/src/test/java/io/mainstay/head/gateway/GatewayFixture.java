@@ -19,6 +19,7 @@ import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.jwt.JwksCache;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
@@ -54,7 +55,8 @@ final class GatewayFixture implements AutoCloseable {
 
     private final Map<String, ServiceInstancesView> services = new ConcurrentHashMap<>();
     private final TcpServer<Http1ClientConnection> server =
-            new TcpServer<>("gateway-test", new TcpLimits(1_000, Duration.ZERO));
+            new TcpServer<>(
+                    ProtocolTraffic.untracked("gateway-test"), new TcpLimits(1_000, Duration.ZERO));
     private final TreeMap<String, String> settings = new TreeMap<>();
     private List<Clause> defaultFilters = List.of();
     private final List<RouteDefinition> routes = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.rpc.GrpcServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
@@ -34,9 +35,13 @@ public final class GrpcHead implements Head {
     private final OpenRegistryStreams openStreams;
 
     private GrpcHead(
-            ServerServiceDefinition service, Handle ticker, OpenRegistryStreams openStreams) {
+            ProtocolTraffic traffic,
+            ServerServiceDefinition service,
+            Handle ticker,
+            OpenRegistryStreams openStreams) {
         this.server =
                 new GrpcServer(
+                        traffic,
                         new GrpcServer.CallLimits(
                                 GrpcLimits.MAX_FRAME_BYTES,
                                 GrpcLimits.MAX_METADATA_BYTES,
@@ -60,7 +65,8 @@ public final class GrpcHead implements Head {
             PushEngine push,
             ClientBalancer balancer,
             Authenticator authenticator,
-            Platform platform)
+            Platform platform,
+            ProtocolTraffic traffic)
             throws PortUnavailableException {
         HelloTimeoutTracker pending = new HelloTimeoutTracker(platform.clock());
         OpenRegistryStreams openStreams = new OpenRegistryStreams();
@@ -101,6 +107,7 @@ public final class GrpcHead implements Head {
                                 });
         GrpcHead head =
                 new GrpcHead(
+                        traffic,
                         ServerServiceDefinition.builder(RegistryMethodDescriptor.SERVICE)
                                 .addMethod(RegistryMethodDescriptor.CONNECT, handler)
                                 .build(),

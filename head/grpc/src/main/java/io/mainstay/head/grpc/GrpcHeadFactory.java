@@ -75,7 +75,8 @@ public final class GrpcHeadFactory implements HeadFactory {
                         services.get(PushEngine.class),
                         services.get(ClientBalancer.class),
                         PortAuthenticator.of(context, AuthPort.GRPC),
-                        context.platform());
+                        context.platform(),
+                        context.traffic("grpc"));
         if (TLS.isEnabled(context.settings())) {
             head.listen(
                     TLS.id(),

@@ -8,6 +8,7 @@ import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.rpc.GrpcCallAccount;
 import io.mainstay.head.rpc.GrpcLogin;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -377,6 +378,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         }
         session = opened;
         account.onLogin();
+        account.traffic()
+                .identify(new ClientIdentity(userName, validated.namespace(), "", clientName, ""));
         List<InstanceKey> lost = opened.renew();
         context.pendingHellos().remove(this);
         context.openStreams().add(this);

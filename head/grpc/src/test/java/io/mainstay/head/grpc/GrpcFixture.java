@@ -3,6 +3,7 @@ package io.mainstay.head.grpc;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
@@ -86,7 +87,8 @@ final class GrpcFixture implements AutoCloseable {
                                 () -> -1,
                                 _ -> Optional.empty()),
                         new AccessAuthenticator(access, false),
-                        platform);
+                        platform,
+                        ProtocolTraffic.untracked("grpc"));
     }
 
     int port() {

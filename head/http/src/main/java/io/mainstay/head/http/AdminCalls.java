@@ -14,6 +14,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpTrafficMeter;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.RouteTable;
@@ -122,6 +123,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         Principal signedIn =
                 request.headers().contains("Authorization") ? null : sessions.principal(request);
         if (signedIn != null) {
+            HttpTrafficMeter.identify(request, signedIn);
             authorize(request, signedIn, true, route, parts);
         } else {
             gate.authenticate(

@@ -10,6 +10,7 @@ import io.mainstay.head.http.registry.RegistryRoutes;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.topics.TopicRoutes;
+import io.mainstay.head.http.traffic.TrafficRoutes;
 import io.mainstay.head.http.transactions.TransactionRoutes;
 
 import java.util.List;
@@ -22,6 +23,7 @@ final class AdminModules {
             List.of(
                     NodeRoutes::of,
                     ClusterRoutes::of,
+                    TrafficRoutes::of,
                     AccessRoutes::of,
                     RegistryRoutes::of,
                     MessagingRoutes::of,

@@ -24,6 +24,8 @@ tags:
     description: Health, metrics, backup and access settings of the node.
   - name: cluster
     description: Cluster membership, replicas and leadership.
+  - name: traffic
+    description: Connections, request rates and the service map.
   - name: session
     description: Browser sign-in.
   - name: users
@@ -2487,6 +2489,62 @@ paths:
           description: A znode cannot be imported. The message gives its path and the reason.
           content: { application/json: { schema: { type: object } } }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/traffic/protocols:
+    get:
+      tags: [traffic]
+      operationId: protocols
+      summary: Lists the connections, requests and errors of each protocol, summed over all nodes. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The traffic of the nodes that responded.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Protocols" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/traffic/connections:
+    get:
+      tags: [traffic]
+      operationId: clientConnections
+      summary: Lists the connections of all protocols and nodes. The nodes apply `protocol` and `name`, so `total` counts the matches. Requires the VIEWER role.
+      parameters:
+        - { name: protocol, in: query, description: "Only this protocol, such as kafka.", schema: { type: string } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The traffic of the nodes that responded.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ClientConnections" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/traffic/map:
+    get:
+      tags: [traffic]
+      operationId: serviceMap
+      summary: Returns the service map of a namespace. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+        - { name: name, in: query, description: "Only the vertices whose name contains this, and their edges.", schema: { type: string } }
+        - { name: limit, in: query, description: "Maximum number of edges and unconnected services. Edges are ordered by error rate, lag and rate.", schema: { type: integer, minimum: 1, maximum: 20000, default: 5000 } }
+      responses:
+        "200":
+          description: The traffic of the nodes that responded.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ServiceMap" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -2520,7 +2578,7 @@ paths:
               properties:
                 text: { type: string }
                 base64: { type: string, description: Binary data. }
-                version: { type: integer, description: "The expected version, or -1 for any version.", default: -1 }
+                version: { type: integer, description: "The expected version of an existing znode, or -1 to update any version or create it.", default: -1 }
                 parents: { type: boolean, description: Creates missing parent znodes., default: false }
                 access: { type: array, items: { type: object }, description: "The ACL, in the format in which a znode is returned. Default: open to all." }
       responses:
@@ -2538,6 +2596,7 @@ paths:
       operationId: deleteZnode
       summary: Deletes a znode. Requires the OPERATOR role.
       parameters:
+        - { name: version, in: query, description: "The expected version of the znode itself, or -1 for any version.", schema: { type: integer, minimum: -1, default: -1 } }
         - { name: all, in: query, description: "Also deletes all descendants, atomically.", schema: { type: boolean, default: false } }
       responses:
         "200":
@@ -2982,6 +3041,33 @@ paths:
                 allOf:
                   - { $ref: "#/components/schemas/Page" }
                   - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Cache" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/coordination/caches/{cache}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: cache, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [coordination]
+      operationId: cacheKeys
+      summary: Lists the keys of a cache. Requires the SERVICE role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/CacheKey" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -3947,6 +4033,90 @@ components:
         revision: { type: integer }
         presentRevision: { type: integer }
         behindMs: { type: integer }
+    ProtocolTraffic:
+      description: "The traffic of one protocol since each node started."
+      type: object
+      required: [protocol, connections, requests, errors, requestRate, errorRate]
+      properties:
+        protocol: { type: string }
+        connections: { type: integer }
+        requests: { type: integer }
+        errors: { type: integer }
+        requestRate: { type: number, description: "Per second, over the last 5 to 10 s." }
+        errorRate: { type: number }
+    Protocols:
+      description: "The traffic of each protocol."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [warnings, items]
+          properties:
+            warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+            items: { type: array, items: { $ref: "#/components/schemas/ProtocolTraffic" } }
+    ClientConnection:
+      description: "An open connection of any protocol. Unknown strings are empty."
+      type: object
+      required: [node, id, protocol, address, localPort, client, user, namespace, vhost, reference, connectedAtMs, requests, errors, requestRate, errorRate]
+      properties:
+        node: { type: string }
+        id: { type: integer, description: "Unique within one run of the node." }
+        protocol: { type: string }
+        address: { type: string }
+        localPort: { type: integer }
+        client: { type: string, description: "The name that the client reports." }
+        user: { type: string, description: "For HTTP and gRPC, the user of the latest request." }
+        namespace: { type: string }
+        vhost: { type: string }
+        reference: { type: string, description: "The id of its messaging connection or ZooKeeper session." }
+        connectedAtMs: { type: integer }
+        requests: { type: integer }
+        errors: { type: integer }
+        requestRate: { type: number, description: "Per second, over the last 5 to 10 s." }
+        errorRate: { type: number }
+    ClientConnections:
+      description: "The connections of all protocols and nodes."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [warnings, items]
+          properties:
+            warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+            items: { type: array, items: { $ref: "#/components/schemas/ClientConnection" } }
+    MapVertex:
+      description: "A vertex of the service map."
+      type: object
+      required: [id, kind, name, detail]
+      properties:
+        id: { type: string }
+        kind: { type: string, enum: [SERVICE, CLIENT, EXTERNAL, ROUTE, QUEUE, EXCHANGE, TOPIC, CONSUMER_GROUP], description: "A CLIENT or an EXTERNAL address matches no registered service." }
+        name: { type: string }
+        detail: { type: string, description: "The virtual host of a queue or an exchange, or the user and host of a client." }
+        instances: { type: integer }
+        up: { type: integer }
+        backlog: { type: integer, description: "The ready messages of a queue." }
+    MapEdge:
+      description: "An edge of the service map, in the direction of its requests or messages."
+      type: object
+      required: [from, to, kind, matchedBy]
+      properties:
+        from: { type: string }
+        to: { type: string }
+        kind: { type: string, enum: [REQUEST, WRITE, READ, TRANSACTION, BINDING, DEAD_LETTER] }
+        matchedBy: { type: array, items: { type: string, enum: [NAME, USER, ADDRESS] }, description: "The evidence by which its ends were taken for services." }
+        total: { type: integer, description: "Requests, messages, records or branches. Absent if they are not counted." }
+        rate: { type: number, description: "Per second, over the last 5 to 10 s." }
+        errorRate: { type: number, description: "Responses of a route with a status of 500 or above, or failed batches of a producer, per second." }
+        lag: { type: integer, description: "Messages or records that wait for the reader. Absent if unknown." }
+    ServiceMap:
+      description: "The service map of a namespace."
+      type: object
+      required: [namespace, warnings, omitted, vertices, edges]
+      properties:
+        namespace: { type: string }
+        warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+        omitted: { type: integer, description: "The number of edges and unconnected services beyond `limit`." }
+        vertices: { type: array, items: { $ref: "#/components/schemas/MapVertex" } }
+        edges: { type: array, items: { $ref: "#/components/schemas/MapEdge" } }
     Subscribers:
       description: "The subscribers with the longest lag, and the totals."
       allOf:
@@ -4814,6 +4984,14 @@ components:
       properties:
         name: { type: string }
         keys: { type: integer }
+    CacheKey:
+      description: "A key of a shared cache."
+      type: object
+      required: [key, state, expiresAtMs]
+      properties:
+        key: { type: string }
+        state: { type: string, enum: [CACHED, LOADING, EXPIRED], description: "A removed key is listed as EXPIRED for a while." }
+        expiresAtMs: { type: integer }
     CachedValue:
       description: A cached value.
       type: object

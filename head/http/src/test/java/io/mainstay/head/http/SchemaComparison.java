@@ -41,6 +41,8 @@ final class SchemaComparison {
                     "integer",
                     double.class,
                     "number",
+                    Double.class,
+                    "number",
                     Number.class,
                     "number",
                     boolean.class,

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.kafka.FetchSession.CachedPartition;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
@@ -323,12 +324,25 @@ final class FetchOperation {
                                         name -> name.addTo(response))
                                 .partitions()
                                 .add(found.data);
+                        countRecords(partition, found);
                         session.onSent(partition, position, mayHaveMore);
                     }
                 });
         cancel();
         call.caller().setPendingCancel(null);
         call.respond(response);
+    }
+
+    /// Counts offsets, so transaction markers and the gaps of compaction count as records.
+    private void countRecords(CachedPartition partition, PartitionResult result) {
+        if (result.hasRecords()
+                && result.data.records() instanceof KafkaResponseEncoder.RecordsRef(var records)
+                && topic(partition) instanceof TopicView topic) {
+            call.caller()
+                    .traffic()
+                    .flow(FlowKind.TOPIC_READ, topic.name())
+                    .add(Math.max(0, records.nextOffset() - partition.request().fetchOffset()));
+        }
     }
 
     private record TopicName(String name, Uuid id) {

@@ -3,6 +3,7 @@ package io.mainstay.head.kafka;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.base.traffic.ClientTraffic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class KafkaClientState {
     private final String host;
     private final int port;
     private final SocketAddress remote;
+    private final ClientTraffic traffic;
     private final Supplier<@Nullable SSLSession> tls;
     private @Nullable Principal principal;
     private @Nullable Runnable cancelPending;
@@ -34,7 +36,12 @@ final class KafkaClientState {
     /// @param remote the client's address
     /// @param tls supplies the connection's TLS session, or `null` for plaintext
     KafkaClientState(
-            String host, int port, SocketAddress remote, Supplier<@Nullable SSLSession> tls) {
+            String host,
+            int port,
+            SocketAddress remote,
+            Supplier<@Nullable SSLSession> tls,
+            ClientTraffic traffic) {
+        this.traffic = traffic;
         this.tls = tls;
         this.host = host;
         this.port = port;
@@ -47,6 +54,10 @@ final class KafkaClientState {
 
     int port() {
         return port;
+    }
+
+    ClientTraffic traffic() {
+        return traffic;
     }
 
     SocketAddress remote() {

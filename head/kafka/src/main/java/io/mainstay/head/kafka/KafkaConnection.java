@@ -210,7 +210,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                         local.getAddress().getHostAddress(),
                         local.getPort(),
                         context.channel().remoteAddress(),
-                        () -> TcpServer.tlsSession(context.channel()));
+                        () -> TcpServer.tlsSession(context.channel()),
+                        TcpServer.trafficOf(context.channel()));
         context.fireChannelActive();
     }
 
@@ -318,6 +319,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private void startRequest(
             ChannelHandlerContext context, ByteBuffer bytes, @Nullable Reservation memory)
             throws IOException {
+        caller().traffic().onRequest();
         int size = bytes.remaining();
         if (sasl.expectsRawToken()) {
             admission.release(memory);
@@ -367,6 +369,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
         if (user != null && key != ApiKeys.API_VERSIONS) {
             roleAuthorizer.checkSameNamespace(user);
+            caller().traffic().identify(user, header.clientId());
             if (!KafkaRoleAuthorizer.authorize(user, key)) {
                 call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
                 return;
@@ -435,6 +438,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             return;
         }
         pending.completed = true;
+        if (ResponseErrorScanner.hasError(message)) {
+            caller().traffic().onError();
+        }
         parsedMemory.release();
         inFlightBytes -= pending.bytes;
         int throttleMs = throttle.recordUsage(requestContext, pending.bytes, message);
@@ -514,6 +520,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     private void closeOnError(ChannelHandlerContext context, Exception cause) {
         closing = true;
+        caller().traffic().onError();
         parsedMemory.release();
         LOG.info(
                 "Disconnecting Kafka client {}: {}",

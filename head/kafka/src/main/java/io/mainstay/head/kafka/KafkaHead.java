@@ -46,7 +46,9 @@ final class KafkaHead implements Head {
     /// @throws IOException with a message for the operator
     static KafkaHead start(HeadContext context, KafkaConfig config) throws IOException {
         TcpServer<KafkaConnection> server =
-                new TcpServer<>("kafka", new TcpLimits(config.maxConnections(), IDLE_TIMEOUT));
+                new TcpServer<>(
+                        context.traffic("kafka"),
+                        new TcpLimits(config.maxConnections(), IDLE_TIMEOUT));
         KafkaHead head = new KafkaHead(server);
         AccessControl access = context.services().get(AccessControl.class);
         KafkaRequestDispatcher dispatcher =

@@ -1,5 +1,7 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.traffic.FlowCounter;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Duplicate;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
@@ -98,6 +100,8 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                     continue;
                 }
                 pending.incrementAndGet();
+                FlowCounter flow = call.caller().traffic().flow(FlowKind.TOPIC_WRITE, view.name());
+                int records = BatchEnvelope.recordCount(batch(partition));
                 logs.append(
                         view,
                         partition.index(),
@@ -105,6 +109,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                         transaction,
                         request.acks() == -1,
                         outcome -> {
+                            count(outcome, records, flow);
                             applyOutcome(outcome, call.version(), response);
                             addDetails(outcome, view, response, listedErrors);
                             countDown(call, produceResponse, pending);
@@ -112,6 +117,14 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
             }
         }
         countDown(call, produceResponse, pending);
+    }
+
+    private static void count(AppendOutcome outcome, int records, FlowCounter flow) {
+        if (outcome instanceof Stored) {
+            flow.add(records);
+        } else if (!(outcome instanceof Duplicate)) {
+            flow.addError();
+        }
     }
 
     private static boolean hasTransactionalBatch(ProduceRequestData request) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ReadOutcome.Found;
@@ -241,7 +242,9 @@ final class ShareFetchOperation {
                                     .setFirstOffset(range.first())
                                     .setLastOffset(range.last())
                                     .setDeliveryCount((short) range.deliveryCount()));
-            records += (int) (range.last() - range.first() + 1);
+            int count = (int) (range.last() - range.first() + 1);
+            records += count;
+            call.caller().traffic().flow(FlowKind.TOPIC_READ, topic.name()).add(count);
         }
         bytes += found.records().bytes();
     }

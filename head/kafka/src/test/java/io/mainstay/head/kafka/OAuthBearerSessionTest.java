@@ -20,6 +20,7 @@ import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.base.jwt.JwtRequirements;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.platform.sim.SimClock;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -86,7 +87,8 @@ class OAuthBearerSessionTest {
                     "localhost",
                     9092,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000),
-                    () -> null);
+                    () -> null,
+                    ClientTraffic.UNTRACKED);
     private ECKey key;
     private SaslHandler sasl;
 

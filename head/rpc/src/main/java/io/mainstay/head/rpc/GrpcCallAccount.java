@@ -1,6 +1,8 @@
 package io.mainstay.head.rpc;
 
 import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.mainstay.head.base.traffic.ClientTraffic;
 
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,6 +41,27 @@ public final class GrpcCallAccount extends ServerStreamTracer {
     /// Returns the event loop of the call's connection.
     public ScheduledExecutorService loop() {
         return connection.loop();
+    }
+
+    /// Returns the counters of the call's connection.
+    public ClientTraffic traffic() {
+        return connection.traffic();
+    }
+
+    /// The first message was counted when the call started.
+    @Override
+    public void inboundMessage(int number) {
+        if (number > 0) {
+            traffic().onRequest();
+        }
+    }
+
+    /// A stream that its client cancels or disconnects is not an error.
+    @Override
+    public void streamClosed(Status status) {
+        if (!status.isOk() && status.getCode() != Status.Code.CANCELLED && connection.isOpen()) {
+            traffic().onError();
+        }
     }
 
     /// Reports that the client is authenticated. Its connection then uses the larger budget, and is

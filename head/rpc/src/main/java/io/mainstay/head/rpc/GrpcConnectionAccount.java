@@ -1,6 +1,7 @@
 package io.mainstay.head.rpc;
 
 import io.mainstay.head.base.ConnectionLimiter;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.EventExecutor;
 
@@ -15,6 +16,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
 
     private final GrpcBudget budget;
     private final ChannelHandlerContext socket;
+    private final ClientTraffic traffic;
     private final AtomicInteger loggedInCalls = new AtomicInteger();
 
     // Guarded by this.
@@ -22,10 +24,19 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     private long heldBytes;
 
     /// @param socket a context in front of the HTTP/2 handler, whose graceful close would keep the calls
-    GrpcConnectionAccount(GrpcBudget budget, ChannelHandlerContext socket) {
+    GrpcConnectionAccount(GrpcBudget budget, ChannelHandlerContext socket, ClientTraffic traffic) {
+        this.traffic = traffic;
         this.budget = budget;
         this.socket = socket;
         this.pool = budget.anonymous();
+    }
+
+    ClientTraffic traffic() {
+        return traffic;
+    }
+
+    boolean isOpen() {
+        return socket.channel().isActive();
     }
 
     EventExecutor loop() {

@@ -5,6 +5,8 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.mainstay.head.base.PendingTlsHandshake;
 import io.mainstay.head.base.UnreadOutputAccount;
+import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,6 +25,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
     private static final int DECODER_BYTES = 64 << 10;
 
     private final GrpcBudget budget;
+    private final ProtocolTraffic protocol;
     private final boolean isTls;
     private final GrpcHttp2ConnectionHandler http2;
     private final ChannelHandler negotiation;
@@ -35,10 +38,12 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     private GrpcConnectionGuard(
             GrpcBudget budget,
+            ProtocolTraffic protocol,
             boolean isTls,
             GrpcHttp2ConnectionHandler http2,
             ChannelHandler negotiation) {
         this.budget = budget;
+        this.protocol = protocol;
         this.isTls = isTls;
         this.http2 = http2;
         this.negotiation = negotiation;
@@ -46,7 +51,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     /// Returns a negotiator that guards each connection. gRPC has no other access to a connection's pipeline.
     static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
-            GrpcBudget budget, @Nullable SslContext tls) {
+            GrpcBudget budget, ProtocolTraffic protocol, @Nullable SslContext tls) {
         var delegate =
                 tls == null
                         ? InternalProtocolNegotiators.serverPlaintext()
@@ -60,7 +65,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
                 return new GrpcConnectionGuard(
-                        budget, tls != null, http2, delegate.newHandler(http2));
+                        budget, protocol, tls != null, http2, delegate.newHandler(http2));
             }
 
             @Override
@@ -72,7 +77,10 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context);
+        ClientTraffic traffic =
+                protocol.open(context.channel().remoteAddress(), context.channel().localAddress());
+        context.channel().closeFuture().addListener(_ -> traffic.onClosed());
+        GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context, traffic);
         if (!(context.channel().localAddress() instanceof InetSocketAddress local)
                 || !budget.anonymousConnections().admit(opened, local.getPort(), isTls)
                 || !budget.connections().admit(opened, local.getPort(), isTls)) {

@@ -23,6 +23,8 @@ public final class GrpcLogin {
 
     public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
+    static final Metadata.Key<String> USER_AGENT = key("user-agent");
+
     /// The marks of a proxy or a browser, whose address says nothing about the caller.
     private static final List<Metadata.Key<String>> RELAY_HEADERS =
             List.of(key("forwarded"), key("x-forwarded-for"), key("origin"));

@@ -16,6 +16,7 @@ import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsSettings;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
@@ -56,7 +57,9 @@ public final class GrpcServer implements Head {
             new ServerStreamTracer.Factory() {
                 @Override
                 public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                    return GrpcCallAccount.current();
+                    GrpcCallAccount account = GrpcCallAccount.current();
+                    account.traffic().onRequest();
+                    return account;
                 }
             };
 
@@ -64,18 +67,25 @@ public final class GrpcServer implements Head {
     public record CallLimits(int messageBytes, int metadataBytes, int callsPerConnection) {}
 
     private final GrpcBudget budget;
+    private final ProtocolTraffic traffic;
     private final CallLimits limits;
     private final Consumer<ServerBuilder<?>> protocol;
     private final List<Server> servers = new CopyOnWriteArrayList<>();
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
 
     /// @param protocol adds the services to the server of each port
-    public GrpcServer(CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
-        this(GrpcBudget.SHARED, limits, protocol);
+    public GrpcServer(
+            ProtocolTraffic traffic, CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
+        this(GrpcBudget.SHARED, traffic, limits, protocol);
     }
 
-    GrpcServer(GrpcBudget budget, CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
+    GrpcServer(
+            GrpcBudget budget,
+            ProtocolTraffic traffic,
+            CallLimits limits,
+            Consumer<ServerBuilder<?>> protocol) {
         this.budget = budget;
+        this.traffic = traffic;
         this.limits = limits;
         this.protocol = protocol;
     }
@@ -124,7 +134,7 @@ public final class GrpcServer implements Head {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(address)
                         .directExecutor()
-                        .protocolNegotiator(GrpcConnectionGuard.negotiator(budget, tls))
+                        .protocolNegotiator(GrpcConnectionGuard.negotiator(budget, traffic, tls))
                         .addStreamTracerFactory(ACCOUNTS)
                         .withChildOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,

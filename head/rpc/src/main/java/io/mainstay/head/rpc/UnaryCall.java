@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.traffic.ClientTraffic;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +60,8 @@ public final class UnaryCall {
                 call,
                 headers,
                 result -> {
-                    if (result instanceof AuthResult.Granted) {
+                    if (result instanceof AuthResult.Granted(Principal user)) {
+                        traffic().identify(user, headers.get(GrpcLogin.USER_AGENT));
                         account.onLogin();
                     }
                     release.run();
@@ -84,6 +86,10 @@ public final class UnaryCall {
             LOG.error("Failed to handle {}", call.getMethodDescriptor().getFullMethodName(), error);
             end(Status.INTERNAL);
         }
+    }
+
+    public ClientTraffic traffic() {
+        return account.traffic();
     }
 
     public void respond(byte[] response) {

@@ -17,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.UnreadOutputAccount;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -74,6 +75,7 @@ class GrpcServerTest {
     private final GrpcServer server =
             new GrpcServer(
                     budget,
+                    ProtocolTraffic.untracked("test"),
                     new GrpcServer.CallLimits(1 << 20, 32 << 10, 200),
                     builder ->
                             builder.addService(

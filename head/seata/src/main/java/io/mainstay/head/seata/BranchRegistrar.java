@@ -1,5 +1,7 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
@@ -146,7 +148,11 @@ final class BranchRegistrar {
                 request.xid(),
                 new TransactionBranch(id, request.data(), List.of(), leg, leg),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done) {
+                    if (outcome instanceof TransactionOutcome.Done(var owner)) {
+                        countBranch(
+                                client.traffic(),
+                                owner.user(),
+                                isRemoteAction ? resource : application);
                         done.accept(SeataResponses.branchRegistered(number));
                     } else if (outcome
                                     instanceof TransactionOutcome.Conflict(var transaction, var _)
@@ -164,6 +170,16 @@ final class BranchRegistrar {
                                 () -> done.accept(rejected(outcome)));
                     }
                 });
+    }
+
+    /// @param initiator the application that began the transaction
+    private static void countBranch(ClientTraffic traffic, String initiator, String participant) {
+        traffic.flowFrom(
+                        initiator,
+                        FlowKind.BRANCH,
+                        traffic.namespace(),
+                        SeataBranchTarget.SCHEME + "://" + participant)
+                .add(1);
     }
 
     private static byte[] rejected(TransactionOutcome outcome) {

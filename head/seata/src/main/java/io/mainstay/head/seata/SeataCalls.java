@@ -64,6 +64,23 @@ final class SeataCalls {
 
     /// @param done receives the response body
     void handle(SeataRequest request, SeataClient client, Consumer<byte[]> done) {
+        if (request instanceof SeataRequest.Merged) {
+            dispatch(request, client, done);
+            return;
+        }
+        client.traffic().onRequest();
+        dispatch(
+                request,
+                client,
+                response -> {
+                    if (SeataResponses.isFailure(response)) {
+                        client.traffic().onError();
+                    }
+                    done.accept(response);
+                });
+    }
+
+    private void dispatch(SeataRequest request, SeataClient client, Consumer<byte[]> done) {
         switch (request) {
             case SeataRequest.Begin begin -> begin(begin, client, done);
             case SeataRequest.Commit(String xid) -> commit(xid, TransactionMode.XA, client, done);

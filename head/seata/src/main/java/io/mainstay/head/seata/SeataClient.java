@@ -1,5 +1,7 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.head.base.traffic.ClientTraffic;
+
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Matcher;
@@ -24,7 +26,8 @@ record SeataClient(
         Set<String> resources,
         boolean isRestricted,
         ScheduledExecutorService loop,
-        Runnable disconnect) {
+        Runnable disconnect,
+        ClientTraffic traffic) {
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})");
 

@@ -1,6 +1,8 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.head.base.traffic.ClientIdentity;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.transactions.api.ClientRelay;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -73,6 +76,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
     /// That of the client's namespace once it has registered.
     private SeataNamespaces.Scope scope;
 
+    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
     private int lastId;
     private long inFlightBytes;
 
@@ -96,6 +100,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
+        traffic = TcpServer.trafficOf(pipeline.channel());
         pipeline.addLast(new SeataKeepAlive(() -> inFlightBytes > 0), this);
     }
 
@@ -197,6 +202,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
         SeataRequest request = SeataRequest.read(ByteBuffer.wrap(body));
         SeataClient registeredClient = client;
         if (request instanceof SeataRequest.Register register) {
+            traffic.onRequest();
             login.check(
                     register,
                     (InetSocketAddress) channel.channel().remoteAddress(),
@@ -279,6 +285,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
         }
         boolean isAccepted = rejection.isEmpty();
         if (!isAccepted) {
+            traffic.onError();
             LOG.info(
                     "Rejected the Seata {} of {} from {}: {}",
                     register.isRm() ? "RM" : "TM",
@@ -287,6 +294,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
                     rejection);
         } else {
             scope = namespaces.in(login.namespace());
+            traffic.identify(
+                    new ClientIdentity(
+                            login.userName(), login.namespace(), "", register.application(), ""));
             InetSocketAddress local = (InetSocketAddress) current.channel().localAddress();
             SeataAddress address =
                     advertised == null
@@ -302,7 +312,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
                             ownResources,
                             login.isRestricted(),
                             current.executor(),
-                            () -> runOnLoop(this::onShutdown));
+                            () -> runOnLoop(this::onShutdown),
+                            traffic);
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {
                     scope.resources().add(resource, this);
@@ -472,6 +483,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            traffic.onError();
+        }
         Throwable root = cause.getCause() == null ? cause : cause.getCause();
         LOG.info(
                 "Closed the connection of {} from {}: {}",

@@ -88,7 +88,7 @@ public final class SeataHeadFactory implements HeadFactory {
         SeataAddress advertised = SeataAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));
         TcpServer<SeataConnection> server =
                 new TcpServer<>(
-                        "seata",
+                        context.traffic("seata"),
                         new TcpLimits(
                                 settings.intValue(SeataSettings.MAX_CONNECTIONS), IDLE_TIMEOUT));
         try {

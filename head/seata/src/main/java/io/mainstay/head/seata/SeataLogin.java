@@ -144,6 +144,12 @@ final class SeataLogin {
         return "";
     }
 
+    /// Returns an empty string for an anonymous client.
+    String userName() {
+        Principal current = user.current();
+        return current == null ? "" : current.name();
+    }
+
     private void logIn(Principal principal) {
         user.logIn(principal);
         isLoggedIn = true;

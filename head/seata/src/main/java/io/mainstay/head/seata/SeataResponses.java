@@ -29,6 +29,11 @@ final class SeataResponses {
         return new Writer(type + 1).number(0, 1).string(message).number(code, 1);
     }
 
+    /// Reads the result code that follows the type. A merged response has none.
+    static boolean isFailure(byte[] response) {
+        return response[Short.BYTES] == 0;
+    }
+
     static byte[] registerResult(boolean isRm, boolean isAccepted, String version) {
         return new Writer((isRm ? SeataMessageType.REGISTER_RM : SeataMessageType.REGISTER_TM) + 1)
                 .number(isAccepted ? 1 : 0, 1)

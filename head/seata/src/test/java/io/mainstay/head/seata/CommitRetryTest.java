@@ -2,6 +2,7 @@ package io.mainstay.head.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
@@ -67,7 +68,8 @@ class CommitRetryTest {
                             Set.of(),
                             false,
                             loop,
-                            () -> end.complete("closed")),
+                            () -> end.complete("closed"),
+                            ClientTraffic.UNTRACKED),
                     response -> end.complete("status " + response[response.length - 1]));
             return end.get();
         }

@@ -2,6 +2,7 @@ package io.mainstay.head.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
@@ -36,7 +37,16 @@ class MergedRequestTest {
         try (ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
             SeataClient client =
                     new SeataClient(
-                            "2.5.0", "shop", "g", "c:2", "n:1", Set.of(), false, loop, () -> {});
+                            "2.5.0",
+                            "shop",
+                            "g",
+                            "c:2",
+                            "n:1",
+                            Set.of(),
+                            false,
+                            loop,
+                            () -> {},
+                            ClientTraffic.UNTRACKED);
             calls.handle(new SeataRequest.Merged(List.of()), client, responses::add);
         }
         assertThat(responses).containsExactly(SeataResponses.merged(List.of()));

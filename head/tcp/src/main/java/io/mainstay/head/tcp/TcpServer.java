@@ -4,6 +4,8 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
+import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -36,6 +38,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.Mapping;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ThreadPerTaskExecutor;
@@ -48,6 +51,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,6 +86,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     private static final long HELLO_MS = 10_000;
 
+    private static final AttributeKey<ClientTraffic> TRAFFIC =
+            AttributeKey.valueOf(TcpServer.class, "traffic");
+
+    private final ProtocolTraffic traffic;
     private final String name;
     private final TcpLimits limits;
     private final boolean epoll = Epoll.isAvailable();
@@ -91,17 +99,18 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
     private volatile boolean closing;
 
-    /// @param name used for the thread names, `mainstay-<name>`
-    public TcpServer(String name, TcpLimits limits) {
-        this(name, limits, false);
+    /// @param traffic counts the connections; its name is also that of the threads, `mainstay-<name>`
+    public TcpServer(ProtocolTraffic traffic, TcpLimits limits) {
+        this(traffic, limits, false);
     }
 
     /// @param largeFanOut whether thousands of clients may need a notification at once; if so, the
     ///     server gets one loop per core
-    public TcpServer(String name, TcpLimits limits, boolean largeFanOut) {
+    public TcpServer(ProtocolTraffic traffic, TcpLimits limits, boolean largeFanOut) {
         int cores = Runtime.getRuntime().availableProcessors();
         int initialLoops = Math.max(1, cores / 2);
-        this.name = name;
+        this.traffic = traffic;
+        this.name = traffic.name();
         this.limits = limits;
         this.loops =
                 new MultiThreadIoEventLoopGroup(
@@ -232,6 +241,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.pipeline().addLast(tls.apply(channel.alloc()), guard);
         }
         C connection = connectionFactory.get();
+        channel.attr(TRAFFIC).set(traffic.open(channel.remoteAddress(), channel.localAddress()));
         open.put(channel, connection);
         channel.closeFuture().addListener(closed -> onClosed(channel));
         LoginReadAllocator reads = new LoginReadAllocator();
@@ -260,6 +270,11 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         return first == null ? handlerContext : first;
     }
 
+    /// Returns the counters of a connection, to which the protocol reports requests and errors.
+    public static ClientTraffic trafficOf(Channel channel) {
+        return Objects.requireNonNullElse(channel.attr(TRAFFIC).get(), ClientTraffic.UNTRACKED);
+    }
+
     /// Returns a connection's TLS session, or `null` for plaintext. It has the client's certificate
     /// once the protocol has received its first bytes.
     public static @Nullable SSLSession tlsSession(Channel channel) {
@@ -269,6 +284,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     private void onClosed(SocketChannel channel) {
         open.remove(channel);
+        trafficOf(channel).onClosed();
         if (closing && open.isEmpty()) {
             allClosed.complete(null);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -27,7 +28,8 @@ import java.time.Duration;
 @Timeout(600)
 class TcpServerTest {
 
-    private TcpServer<Echo> server = new TcpServer<>("echo", new TcpLimits(2, Duration.ZERO));
+    private TcpServer<Echo> server =
+            new TcpServer<>(ProtocolTraffic.untracked("echo"), new TcpLimits(2, Duration.ZERO));
 
     private static final class Echo extends SimpleChannelInboundHandler<ByteBuf>
             implements TcpConnection {
@@ -103,7 +105,9 @@ class TcpServerTest {
     @Test
     void idleSocketIsClosed() throws Exception {
         server.close();
-        server = new TcpServer<>("echo", new TcpLimits(2, Duration.ofMillis(50)));
+        server =
+                new TcpServer<>(
+                        ProtocolTraffic.untracked("echo"), new TcpLimits(2, Duration.ofMillis(50)));
         try (Socket silent = connected(server.listen(port(0), Echo::new))) {
             assertThat(silent.getInputStream().read()).isEqualTo(-1);
         }

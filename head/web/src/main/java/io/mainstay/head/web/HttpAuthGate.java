@@ -89,12 +89,18 @@ public final class HttpAuthGate {
                     request.isSSL() && !isCrossSite(request)
                             ? certificateUser(login(authenticator, request))
                             : null;
-            onAuthenticated.handle(user == null ? Principal.ANONYMOUS : user);
+            admit(request, onAuthenticated, user == null ? Principal.ANONYMOUS : user);
         } else if (header == null && !isCrossSite(request)) {
             authenticateImplicitly(request, onAuthenticated);
         } else {
             rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
         }
+    }
+
+    private static void admit(
+            HttpServerRequest request, Handler<Principal> onAuthenticated, Principal user) {
+        HttpTrafficMeter.identify(request, user);
+        onAuthenticated.handle(user);
     }
 
     private static @Nullable Principal certificateUser(ClientLogin login) {
@@ -128,7 +134,7 @@ public final class HttpAuthGate {
         ClientLogin login = login(authenticator, request);
         Principal user = login.implicitUser();
         if (user != null && (user.networkClient() == null || isFromItsOwnAddress(request))) {
-            onAuthenticated.handle(user);
+            admit(request, onAuthenticated, user);
         } else if (login.hasCertificate()) {
             new PendingLogin(request, UNKNOWN_CERTIFICATE, onAuthenticated)
                     .start(done -> login.reject(() -> done.accept(new AuthResult.Denied())));
@@ -201,7 +207,8 @@ public final class HttpAuthGate {
 
         private void respond(AuthResult result) {
             switch (result) {
-                case AuthResult.Granted(Principal principal) -> onAuthenticated.handle(principal);
+                case AuthResult.Granted(Principal principal) ->
+                        admit(request, onAuthenticated, principal);
                 case AuthResult.Denied _ -> rejectionHandler.reject(request, 401, deniedMessage);
                 case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
                         rejectionHandler.reject(request, 503, BUSY);

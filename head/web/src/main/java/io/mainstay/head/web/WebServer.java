@@ -312,6 +312,7 @@ public final class WebServer implements AutoCloseable {
                     .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                     .maxMessagesPerRead(1);
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
+            HttpTrafficMeter.install(context, config.traffic());
             RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
             new IncompleteHeaderGuard().install(pipeline);
             if (tls != null) {

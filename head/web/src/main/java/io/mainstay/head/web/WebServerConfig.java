@@ -7,6 +7,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsSettings;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,8 @@ public record WebServerConfig(
         @Nullable Path key,
         @Nullable Path clientCa,
         boolean tlsOptional,
-        WebLimits limits) {
+        WebLimits limits,
+        ProtocolTraffic traffic) {
 
     /// The node-wide body limit, for heads whose requests are small.
     public static final Setting BODY_MAX_BYTES =
@@ -68,7 +70,8 @@ public record WebServerConfig(
                 tls == null ? null : tls.key(),
                 TlsSettings.clientCa(context.settings()),
                 port.acceptsPlaintext(context.settings()),
-                WebLimits.defaults().withBodyBytes(bodyBytes));
+                WebLimits.defaults().withBodyBytes(bodyBytes),
+                context.traffic(port.id()));
     }
 
     /// Returns the endpoint of a server with this configuration.
@@ -80,7 +83,16 @@ public record WebServerConfig(
 
     /// Returns a configuration without TLS and with the default limits.
     public static WebServerConfig plain(String head, String host, int port) {
-        return new WebServerConfig(head, host, port, null, null, null, false, WebLimits.defaults());
+        return new WebServerConfig(
+                head,
+                host,
+                port,
+                null,
+                null,
+                null,
+                false,
+                WebLimits.defaults(),
+                ProtocolTraffic.untracked(head));
     }
 
     public boolean isTls() {

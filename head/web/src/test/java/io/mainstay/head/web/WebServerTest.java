@@ -193,7 +193,8 @@ class WebServerTest {
                         null,
                         null,
                         false,
-                        usual.limits().withHeaderTimeout(Duration.ofSeconds(5)));
+                        usual.limits().withHeaderTimeout(Duration.ofSeconds(5)),
+                        usual.traffic());
         try (WebServer server =
                         WebServer.start(
                                 vertx, 1, hasty, request -> HttpResponses.empty(request, 204));

@@ -103,6 +103,7 @@ final class NamespaceBinding {
 
     private void onBound(String home, PendingRequest step) {
         namespace = home;
+        connection.identify(home);
         coordination = home.equals(NamespaceName.DEFAULT) ? base : base.in(home);
         step.completeWithoutResponse();
     }

@@ -90,6 +90,12 @@ final class ZooKeeperAuthorizer {
         configured = new Principal(name, Role.SERVICE);
     }
 
+    /// Returns an empty string for an anonymous client.
+    String userName() {
+        Principal current = configured == null ? principal() : configured;
+        return current == null ? "" : current.name();
+    }
+
     boolean isLoggedIn() {
         return configured != null || principal() != null;
     }

@@ -5,6 +5,8 @@ import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.watch.WatchEvent;
 import io.mainstay.coordination.watch.ZnodeWatcher;
+import io.mainstay.head.base.traffic.ClientIdentity;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
@@ -75,6 +77,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private volatile @Nullable Channel channel;
     private volatile SessionOutcome.@Nullable Open session;
     private String address = "";
+    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
 
     /// See [TcpServer#writeContext].
     private @Nullable ChannelHandlerContext out;
@@ -111,6 +114,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
+        traffic = TcpServer.trafficOf(pipeline.channel());
         pipeline.addLast(decoder, this);
     }
 
@@ -300,6 +304,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     private void process(Object message) {
+        traffic.onRequest();
         switch (message) {
             case ByteBuf frame -> handleFrame(frame);
             case FourLetterWord command -> handleFourLetterCommand(command.word());
@@ -331,6 +336,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             }
         } catch (MalformedRecordException | IndexOutOfBoundsException malformed) {
             LOG.info("Disconnecting {}: malformed request: {}", this, malformed.getMessage());
+            traffic.onError();
             close();
         } finally {
             frame.release();
@@ -358,9 +364,19 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             return;
         }
         head.connections().bindSession(open.session(), this);
+        identify("");
         write(response);
         processBacklog();
         updateAutoRead();
+    }
+
+    /// Updates the connection's entry in the list of connections.
+    ///
+    /// @param namespace empty until the session is bound to one
+    void identify(String namespace) {
+        String user = namespace.isEmpty() ? "" : authentication().authorizer().userName();
+        traffic.identify(
+                new ClientIdentity(user, namespace, "", "", "0x" + Long.toHexString(sessionId())));
     }
 
     /// Runs `task` on the event loop, after the tasks queued earlier. Callable from any thread.
@@ -409,6 +425,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             ZooKeeperReplyEncoder.setZxid(response, zxid);
         }
         lastSentZxid = zxid;
+        if (ZooKeeperReplyEncoder.isFailure(response)) {
+            traffic.onError();
+        }
         inbox.drainUpTo(zxid);
         stats.recordResponse(
                 zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs());

@@ -216,7 +216,9 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Duration idle = Duration.ofMillis(2L * base.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
-                        "zookeeper", new TcpLimits(values.intValue(MAX_CONNECTIONS), idle), true);
+                        context.traffic("zookeeper"),
+                        new TcpLimits(values.intValue(MAX_CONNECTIONS), idle),
+                        true);
         List<Endpoint> endpoints = new ArrayList<>();
         List<ZooKeeperHead> all = new ArrayList<>(List.of(base));
         try {

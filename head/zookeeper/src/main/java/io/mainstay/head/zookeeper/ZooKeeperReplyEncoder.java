@@ -1,6 +1,7 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.head.zookeeper.wire.JuteWriter;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -43,6 +44,15 @@ final class ZooKeeperReplyEncoder {
     /// Returns the zxid in a response's header.
     static long zxid(ByteBuf response) {
         return response.getLong(response.readerIndex() + 2 * Integer.BYTES);
+    }
+
+    /// Whether a response has an error other than those that recipes expect in normal use.
+    static boolean isFailure(ByteBuf response) {
+        int error = response.getInt(response.readerIndex() + 2 * Integer.BYTES + Long.BYTES);
+        return error != 0
+                && error != ZooKeeperErrorCode.NO_NODE
+                && error != ZooKeeperErrorCode.NODE_EXISTS
+                && error != ZooKeeperErrorCode.NO_WATCHER;
     }
 
     static void setZxid(ByteBuf response, long zxid) {

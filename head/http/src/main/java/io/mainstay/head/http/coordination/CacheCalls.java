@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// `/api/v1/coordination/caches`: shared caches, where one client loads a missing key while the
 /// others wait.
@@ -43,6 +45,12 @@ final class CacheCalls {
                         AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.CACHE),
                         ResponseType.pageOf(CacheJson.class),
                         CacheCalls::list),
+                factory.route(
+                        HttpMethod.GET,
+                        "caches/{cache}",
+                        CoordinationPermissions.USE_CACHE,
+                        ResponseType.pageOf(CacheKeyJson.class),
+                        CacheCalls::listKeys),
                 factory.route(
                         HttpMethod.GET,
                         entryPath,
@@ -73,6 +81,16 @@ final class CacheCalls {
         List<CacheJson> items = new ArrayList<>();
         coordination.caches().sizes().forEach((name, keys) -> items.add(new CacheJson(name, keys)));
         ListPager.of(CacheJson.class, CacheJson::name).respond(request, items);
+    }
+
+    private static void listKeys(AdminRequest request, Coordination coordination) {
+        SharedCaches caches = coordination.caches();
+        String cache = request.pathParam(0);
+        new ListPager<String, CacheKeyJson>(
+                        key -> key,
+                        Map.of("key", Comparator.<String>naturalOrder()),
+                        key -> CacheKeyJson.of(key, caches.status(cache, key)))
+                .respond(request, caches.keys(cache));
     }
 
     private static int parseTtlMs(JsonRequestBody body) throws BadRequestException {

@@ -80,6 +80,17 @@ final class ZnodeCalls {
         return path;
     }
 
+    private static int parseVersion(AdminRequest request) throws BadRequestException {
+        long version = LockAndCounterCalls.queryLong(request, "version", -1);
+        if (version < -1 || version > Integer.MAX_VALUE) {
+            throw new BadRequestException(
+                    "version",
+                    "version has an invalid value: '" + version + "'",
+                    "-1 to " + Integer.MAX_VALUE);
+        }
+        return (int) version;
+    }
+
     /// Shows a znode and one page of its children, sorted by name.
     private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
         String path = parsePath(request);
@@ -141,7 +152,8 @@ final class ZnodeCalls {
                     body.rejectUnknownFields();
                     Znode existing = coordination.tree().find(path);
                     List<ZnodeChange> changes = new ArrayList<>();
-                    if (existing != null && !request.isCreateOnly()) {
+                    // With a version, a znode that was deleted meanwhile must not be created again.
+                    if ((existing != null || version >= 0) && !request.isCreateOnly()) {
                         changes.add(new ZnodeChange.SetData(path, data, version));
                         if (!acl.isEmpty()) {
                             changes.add(new ZnodeChange.SetAcl(path, acl, -1));
@@ -217,6 +229,7 @@ final class ZnodeCalls {
             throws BadRequestException {
         String path = parsePath(request);
         List<ZnodeChange> changes = new ArrayList<>();
+        int version = parseVersion(request);
         Znode root = coordination.tree().find(path);
         if (request.query("all", "false").equals("true") && root != null) {
             TreeCursor cursor = new TreeCursor(path, root);
@@ -233,12 +246,13 @@ final class ZnodeCalls {
                             "%,d znodes".formatted(changes.size()));
                     return;
                 }
-                changes.add(new ZnodeChange.Delete(descendant, -1));
+                changes.add(
+                        new ZnodeChange.Delete(descendant, descendant.equals(path) ? version : -1));
             }
             Collections.reverse(changes);
         }
         if (changes.isEmpty()) {
-            changes.add(new ZnodeChange.Delete(path, -1));
+            changes.add(new ZnodeChange.Delete(path, version));
         }
         write(request, coordination, path, changes);
     }

@@ -15,13 +15,13 @@ import java.util.Locale;
 /// Limits a user that is bound to namespaces to its permissions in virtual hosts, with the rules of
 /// AMQP. Other users are limited only by their role. Each `authorize` method responds with 403 and
 /// returns false if the request is denied.
-record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
+public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
 
-    static BoundUserVhostGuard of(AdminRequest request, Messaging messaging) {
+    public static BoundUserVhostGuard of(AdminRequest request, Messaging messaging) {
         return new BoundUserVhostGuard(request, messaging.topology().view());
     }
 
-    boolean isVisible(String vhost) {
+    public boolean isVisible(String vhost) {
         return !request.principal().isBound()
                 || isOpen(vhost)
                 || view.permission(user(), vhost) != null;

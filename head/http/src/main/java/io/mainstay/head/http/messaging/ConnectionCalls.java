@@ -15,7 +15,6 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.message.FieldTable;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -34,10 +33,6 @@ final class ConnectionCalls {
     private static final String CONNECTION = BASE + "connections/{connection}";
     private static final String DEFAULT_REASON = "closed through the admin API";
     private static final int MAX_REASON_LENGTH = 200;
-
-    /// The client properties that identify a client, the most specific first.
-    private static final List<String> CLIENT_NAME_PROPERTIES =
-            List.of("connection_name", "product");
 
     private final CounterRateTracker rates;
     private final ListPager<ClientConnection, ConnectionJson> connections;
@@ -161,7 +156,7 @@ final class ConnectionCalls {
     /// A search matches a client's address, user and self-reported name.
     private static String searchText(ClientConnection connection) {
         ConnectionInfo info = connection.info();
-        return info.name() + " " + info.user() + " " + clientName(info.clientProperties());
+        return info.name() + " " + info.user() + " " + info.clientName();
     }
 
     /// Returns the connections of the virtual host in the query, or all if it names none.
@@ -287,15 +282,6 @@ final class ConnectionCalls {
                     "reason", "the reason is too long", MAX_REASON_LENGTH + " characters");
         }
         return reason;
-    }
-
-    static String clientName(FieldTable properties) {
-        for (String name : CLIENT_NAME_PROPERTIES) {
-            if (properties.get(name) instanceof String text && !text.isEmpty()) {
-                return text;
-            }
-        }
-        return "";
     }
 
     private static ChannelDetailsJson toDetails(Channel channel, Messaging messaging) {

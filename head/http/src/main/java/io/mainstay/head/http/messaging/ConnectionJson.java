@@ -28,7 +28,7 @@ record ConnectionJson(
                 connection.id(),
                 connection.node(),
                 info.name(),
-                ConnectionCalls.clientName(info.clientProperties()),
+                info.clientName(),
                 info.user(),
                 info.vhost(),
                 info.protocol(),

@@ -45,7 +45,7 @@ record ConsumerJson(
                 connection.vhost(),
                 connectionId,
                 connection.name(),
-                ConnectionCalls.clientName(connection.clientProperties()),
+                connection.clientName(),
                 connection.user(),
                 channel.number(),
                 channel.unacked(),

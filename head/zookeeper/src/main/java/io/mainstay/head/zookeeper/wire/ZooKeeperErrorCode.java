@@ -12,6 +12,7 @@ public final class ZooKeeperErrorCode {
     public static final int BAD_ARGUMENTS = -8;
     public static final int NO_NODE = -101;
     public static final int NO_AUTH = -102;
+    public static final int NODE_EXISTS = -110;
     public static final int AUTH_FAILED = -115;
     public static final int NOT_READ_ONLY = -119;
     public static final int NO_WATCHER = -121;
@@ -27,7 +28,7 @@ public final class ZooKeeperErrorCode {
             case NO_AUTH -> NO_AUTH;
             case BAD_VERSION -> -103;
             case NO_CHILDREN_FOR_EPHEMERALS -> -108;
-            case NODE_EXISTS -> -110;
+            case NODE_EXISTS -> NODE_EXISTS;
             case NOT_EMPTY -> -111;
             case SESSION_EXPIRED -> -112;
             case INVALID_ACL -> -114;

@@ -1,0 +1,14 @@
+package io.mainstay.head.base.traffic;
+
+/// The traffic of one protocol.
+public record ProtocolReport(
+        String protocol, long connections, CountAndRate requests, CountAndRate errors) {
+
+    public ProtocolReport plus(ProtocolReport other) {
+        return new ProtocolReport(
+                protocol,
+                connections + other.connections,
+                requests.plus(other.requests),
+                errors.plus(other.errors));
+    }
+}
