@@ -96,6 +96,24 @@ class KafkaPlacementRequestsTest {
         }
     }
 
+    /// Node 3 has no Kafka listener, and either of the remaining voters may win an election.
+    @Test
+    void partitionsFailOverToANodeWithAListener(@TempDir Path directory) throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 2, "cluster.min-replication-factor=3");
+                Admin admin = Admin.create(config(cluster.node(1)))) {
+            create(admin, new NewTopic("early", Map.of(0, List.of(2))));
+            awaitLeaders(admin, "early", 2);
+            cluster.join("kafka.enabled=false");
+            create(admin, new NewTopic("wide", 8, (short) 3));
+            cluster.awaitBalanced();
+            cluster.stop(2);
+            awaitLeaders(admin, "wide", 1, 1, 1, 1, 1, 1, 1, 1);
+            assertThat(produce(cluster.node(1), "early", 0)).isZero();
+            create(admin, new NewTopic("degraded", Map.of(0, List.of(1))));
+            assertThat(replicas(admin, "degraded")).containsExactly(List.of(1, 2, 3));
+        }
+    }
+
     private static void checkSharedGroup(Admin admin) throws Exception {
         var target = Optional.of(new NewPartitionReassignment(List.of(4)));
         var first = new TopicPartition("one", 0);
