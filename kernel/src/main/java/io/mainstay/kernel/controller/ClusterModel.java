@@ -175,12 +175,14 @@ final class ClusterModel {
         /// The members that a client has assigned, with the preferred leader first.
         final List<Host> pin;
 
+        private final boolean needsListener;
         int leader;
 
         private Group(DataGroup intent, Load load, int pool) {
             this.intent = intent;
             this.load = load;
             this.pool = pool;
+            this.needsListener = stored.constraints().listeners().containsKey(intent.id());
             this.pin = members(stored.constraints().pinOf(intent.id()));
             this.leader = intent.leader();
         }
@@ -236,7 +238,8 @@ final class ClusterModel {
 
         /// Whether the group's clients could reach a leader on this node.
         boolean isServedBy(Host host) {
-            return stored.constraints().isServedBy(intent.id(), host.node.listeners());
+            return !needsListener
+                    || stored.constraints().isServedBy(intent.id(), host.node.listeners());
         }
 
         /// Whether the constraints allow moving a replica only for balance.

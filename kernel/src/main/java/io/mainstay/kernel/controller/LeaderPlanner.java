@@ -78,13 +78,13 @@ final class LeaderPlanner {
 
     /// Returns the nodes that meet the condition, or all if none does.
     private static List<Host> prefer(List<Host> hosts, Predicate<Host> condition) {
-        List<Host> preferred = new ArrayList<>(hosts.size());
         for (Host host : hosts) {
-            if (condition.test(host)) {
-                preferred.add(host);
+            if (!condition.test(host)) {
+                List<Host> preferred = hosts.stream().filter(condition).toList();
+                return preferred.isEmpty() ? hosts : preferred;
             }
         }
-        return preferred.isEmpty() ? hosts : preferred;
+        return hosts;
     }
 
     private static boolean mayLead(Host host) {

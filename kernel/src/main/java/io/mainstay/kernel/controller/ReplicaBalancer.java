@@ -110,9 +110,9 @@ final class ReplicaBalancer {
             Group best = null;
             double lowestCost = Double.MAX_VALUE;
             for (Group group : movable) {
-                if (group.pool == pool && fits(group, from, to)) {
+                if (group.pool == pool) {
                     double cost = cost(group, from, (from.bytes - to.bytes) / gap);
-                    if (cost < lowestCost) {
+                    if (cost < lowestCost && fits(group, from, to)) {
                         best = group;
                         lowestCost = cost;
                     }

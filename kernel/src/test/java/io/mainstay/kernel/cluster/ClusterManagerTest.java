@@ -65,7 +65,7 @@ class ClusterManagerTest {
     }
 
     private Node start(String name, @Nullable JoinTarget to) throws Exception {
-        Platform platform = platform(name);
+        Platform platform = platform(name.isEmpty() ? "unnamed" : name);
         SegmentedJournal journal =
                 SegmentedJournal.open(new JournalConfig(SEGMENT_BYTES, 0), platform);
         ClusterManager cluster =
@@ -146,6 +146,13 @@ class ClusterManagerTest {
         } catch (IOException beingReplaced) {
             return List.of();
         }
+    }
+
+    @Test
+    void unnamedNodeJoinsUnderItsNumber() throws Exception {
+        Node one = start("one", null);
+        assertThat(start("", invitation(one)).cluster.name()).isEqualTo("node-2");
+        await(() -> one.cluster.nameOf(2).equals("node-2"));
     }
 
     @Test
