@@ -40,6 +40,9 @@ final class TimerRun {
         int count;
         int removedCount;
 
+        /// An upper bound of the keys, learned when the block is searched. Not stored.
+        long highestKey = Long.MAX_VALUE;
+
         /// The index of the first timer that has not been removed.
         int front;
 
@@ -89,6 +92,7 @@ final class TimerRun {
         longs[at + 1] = key;
         longs[at + 2] = value;
         last.count++;
+        last.highestKey = Long.MAX_VALUE;
         last.lowest = Math.min(last.lowest, key);
         if (last.count == blockTimers) {
             offload(last, longs);
@@ -265,16 +269,19 @@ final class TimerRun {
     /// Visits the timers with keys from `from` to `to`, exclusive, in no particular order.
     void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Block block : blocks) {
-            if (lowestKey(block) >= to) {
+            if (block.highestKey < from || lowestKey(block) >= to) {
                 continue;
             }
             long[] longs = longs(block);
+            long highest = Long.MIN_VALUE;
             for (int at = block.front; at < block.count; at++) {
                 long key = longs[at * LONGS_PER_TIMER + 1];
+                highest = Math.max(highest, key);
                 if (key >= from && key < to && !block.isRemoved(at)) {
                     visitor.accept(timer(longs, at));
                 }
             }
+            block.highestKey = highest;
         }
     }
 

@@ -219,7 +219,7 @@ public final class Timers {
     }
 
     /// Visits the timers with keys from `from` to `to`, exclusive, in no particular order. Timers
-    /// are sorted by time, so this reads every block whose lowest key is below `to`.
+    /// are sorted by time, so this reads every block whose keys span a part of the range.
     public void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Timer each : table) {
             if (each.key() >= from && each.key() < to) {

@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /// Runs the steps of background jobs on the threads that they need. No step waits for another, so
@@ -19,6 +20,7 @@ final class JobSteps {
     final Platform platform;
     final Journal journal;
     final SegmentPolicy policy;
+    private final LongAdder applyNanos = new LongAdder();
     private final Queue<SyncWaiter> waiters = new ConcurrentLinkedQueue<>();
 
     JobSteps(Platform platform, Journal journal, SegmentPolicy policy) {
@@ -47,13 +49,25 @@ final class JobSteps {
                         -1,
                         () -> {
                             if (source.hasValidState()) {
-                                complete(result, step);
+                                complete(result, () -> timed(step));
                             } else {
                                 fail.accept("the raft group is out of service");
                             }
                         },
                         fail);
         return result;
+    }
+
+    private <T> T timed(Callable<T> step) throws Exception {
+        long start = now();
+        T result = step.call();
+        applyNanos.add(now() - start);
+        return result;
+    }
+
+    /// Returns the total time that steps have taken from apply threads.
+    long applyNanos() {
+        return applyNanos.sum();
     }
 
     private static <T> void complete(CompletableFuture<T> result, Callable<T> step) {

@@ -39,6 +39,9 @@ final class SegmentCleaner {
     private static final int MAX_MEASURED_PER_CHECK = 16;
     private static final int MAX_FRONTS = 8;
 
+    /// An expensive check is followed by a pause of this many times its time on the apply thread.
+    private static final int PAUSE_FACTOR = 100;
+
     /// A segment has shrunk if it lost its size divided by this.
     private static final int SHRINK_DIVISOR = 32;
 
@@ -119,6 +122,7 @@ final class SegmentCleaner {
     }
 
     private CompletableFuture<Void> check() {
+        long applyNanosBefore = steps.applyNanos();
         List<SealedSegment> all = store.segments().stream().filter(this::isBelowSnapshot).toList();
         byClass =
                 all.stream()
@@ -129,13 +133,12 @@ final class SegmentCleaner {
                                         Collectors.toList()));
         return steps.onApplyThread(source, this::probeFronts)
                 .thenCompose(neededFrom -> steps.onIoThread(() -> free(all, neededFrom)))
-                .thenRun(
-                        () ->
-                                checkAt =
-                                        steps.now()
-                                                + (suspects.isEmpty()
-                                                        ? steps.policy.checkInterval().toNanos()
-                                                        : 0));
+                .thenRun(() -> scheduleCheck(steps.applyNanos() - applyNanosBefore));
+    }
+
+    private void scheduleCheck(long applyNanos) {
+        long pause = Math.max(steps.policy.checkInterval().toNanos(), PAUSE_FACTOR * applyNanos);
+        checkAt = steps.now() + (suspects.isEmpty() ? pause : 0);
     }
 
     /// Returns the address of the oldest live payload. Apply thread only.

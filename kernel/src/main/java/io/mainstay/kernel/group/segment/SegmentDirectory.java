@@ -21,6 +21,7 @@ public record SegmentDirectory(Disk disk, int group) {
     private static final String MANIFEST = "manifest";
     private static final String SEALED = ".sealed";
     private static final String TEMPORARY = ".tmp";
+    private static final String MARKER = "/has-segments";
 
     /// Whether a path in the data directory belongs to any group's segments.
     public static boolean contains(String file) {
@@ -56,7 +57,8 @@ public record SegmentDirectory(Disk disk, int group) {
                 file.read(bytes, 0);
                 manifest = SegmentManifest.decode(bytes.flip());
             }
-        } else if (disk.list(path()).stream().noneMatch(name -> name.endsWith(SEALED))) {
+        } else if (!disk.exists(markerDirectory() + MARKER)
+                && disk.list(path()).stream().noneMatch(name -> name.endsWith(SEALED))) {
             return null;
         }
         if (manifest == null) {
@@ -65,6 +67,17 @@ public record SegmentDirectory(Disk disk, int group) {
                             .formatted(disk.describe(path(MANIFEST))));
         }
         return manifest;
+    }
+
+    /// Records beside the group's snapshots that a manifest is durable, so that the loss of this whole
+    /// directory is noticed too. The marker is deleted with the snapshots.
+    void recordManifest() throws IOException {
+        disk.open(markerDirectory() + MARKER, true).close();
+        disk.syncDirectory(markerDirectory());
+    }
+
+    private String markerDirectory() {
+        return "snapshots/" + group;
     }
 
     /// Writes the next manifest, which has no effect before [#installManifest].

@@ -58,6 +58,7 @@ public final class SegmentStore {
             directory.sync();
             // A restore may have combined these files with another node's identity.
             node.markFormat();
+            directory.recordManifest();
         }
         directory.deleteUnlisted(manifest);
         lastNumber = segments().stream().mapToLong(SealedSegment::number).max().orElse(0);
@@ -200,6 +201,8 @@ public final class SegmentStore {
     }
 
     private IOException onCorrupt(SealedSegment segment, IOException cause) {
+        // The next read opens the file anew, in case the error was transient.
+        node.cache.evict(this, segment);
         String message = directory.describeCorruption(segment, cause);
         if (has(segment) && corrupt.putIfAbsent(segment, message) == null) {
             LOG.error("{}. It will be repaired if another replica has its payloads", message);
@@ -250,8 +253,13 @@ public final class SegmentStore {
     public void replace(List<SealedSegment> removed, SegmentBatch batch) throws IOException {
         synchronized (node) {
             commit(batch, Set.copyOf(removed), sealedEnd());
-            for (SealedSegment segment : removed) {
-                node.cache.evict(this, segment);
+        }
+        removed.forEach(segment -> node.cache.evict(this, segment));
+        for (SealedSegment segment : removed) {
+            // One at a time, so that deleting a large topic does not stall sealing.
+            synchronized (node) {
+                // A later replica of the group reuses the file names.
+                requireOpen();
                 directory.disk().delete(directory.file(segment));
             }
         }
@@ -287,6 +295,7 @@ public final class SegmentStore {
         directory.prepareManifest(SegmentManifest.EMPTY);
 
         directory.installManifest();
+        directory.recordManifest();
         hasManifest = true;
     }
 

@@ -19,6 +19,7 @@ public final class SegmentWriter {
     private ByteBuffer index = ByteBuffer.allocate(1 << 10);
     private long written;
     private long synced;
+    private long lastAddress = -1;
     private long end;
     private int count;
 
@@ -29,10 +30,10 @@ public final class SegmentWriter {
     /// Appends a payload, which must follow the previous one by address.
     public void add(long address, ByteBuffer payload) throws IOException {
         Check.that(
-                address >= end && payload.hasRemaining(),
-                "the payload at address %d is empty or starts before %d",
+                address > lastAddress && payload.hasRemaining(),
+                "the payload at address %d is empty or does not follow %d",
                 address,
-                end);
+                lastAddress);
         append(payload.duplicate());
         if (index.remaining() < SegmentIndex.ENTRY_BYTES + SegmentIndex.FOOTER_BYTES) {
             index = ByteBuffer.allocate(2 * index.capacity()).put(index.flip());
@@ -40,7 +41,8 @@ public final class SegmentWriter {
         index.putLong(address)
                 .putInt(Math.toIntExact(written + buffer.position()))
                 .putInt(SegmentIndex.checksum(address, payload));
-        end = address + payload.remaining();
+        lastAddress = address;
+        end = Math.max(end, address + payload.remaining());
         count++;
     }
 

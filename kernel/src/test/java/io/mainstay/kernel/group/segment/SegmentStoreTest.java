@@ -123,6 +123,9 @@ class SegmentStoreTest {
         disk.delete("segments/1/manifest");
         assertThatThrownBy(() -> open(disk)).hasMessageContaining("segments/1/manifest");
         assertThat(disk.exists("segments/1/2.sealed")).isTrue();
+
+        disk.delete("segments/1/2.sealed");
+        assertThatThrownBy(() -> open(disk)).hasMessageContaining("segments/1/manifest");
     }
 
     @Test
