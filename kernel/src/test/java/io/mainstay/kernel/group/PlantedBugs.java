@@ -256,20 +256,6 @@ public final class PlantedBugs {
         };
     }
 
-    static PlantedBug segmentsNotHeld() {
-        return new PlantedBug() {
-            @Override
-            HoldRules rules() {
-                return new HoldRules() {
-                    @Override
-                    public long segmentSyncPosition(long journalEnd) {
-                        return 0;
-                    }
-                };
-            }
-        };
-    }
-
     static PlantedBug truncationNotWritten() {
         return recordsLost(RecordType.TRUNCATE, 1);
     }

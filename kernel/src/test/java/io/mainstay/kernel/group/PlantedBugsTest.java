@@ -24,11 +24,18 @@ class PlantedBugsTest {
     /// outdated entry only costs time.
     private static final Map<Bug, Integer> FIRST_SEEDS =
             Map.of(
-                    Bug.FETCH_REQUESTS_NOT_HELD, 3,
-                    Bug.UNSYNCED_HIGH_WATERMARK_SENT, 54,
-                    Bug.BATCHES_BEFORE_THEIR_TERM_IS_SYNCED, 76,
-                    Bug.UNSYNCED_APPLIED_BY_EVERY_LEADER, 6,
-                    Bug.VOTES_NOT_HELD, 6);
+                    Bug.FETCH_REQUESTS_NOT_HELD,
+                    4,
+                    Bug.UNSYNCED_HIGH_WATERMARK_SENT,
+                    54,
+                    Bug.BATCHES_BEFORE_THEIR_TERM_IS_SYNCED,
+                    105,
+                    Bug.UNSYNCED_APPLIED_BY_EVERY_LEADER,
+                    6,
+                    Bug.VOTES_NOT_HELD,
+                    14,
+                    Bug.FORWARDED_ACCEPTED_IN_ANY_TERM,
+                    28);
 
     private static FaultMix slowDisks() {
         return FaultMix.allFaultsWith(
@@ -204,12 +211,6 @@ class PlantedBugsTest {
                 FaultMix::allFaults,
                 PlantedBugs::segmentDirectoryNotSynced,
                 PayloadWorkload::new),
-        SEGMENTS_NOT_HELD(
-                60,
-                1,
-                () -> FaultMix.allFaultsWith(SegmentSimulationTest::unsyncedReleases),
-                PlantedBugs::segmentsNotHeld,
-                () -> new PayloadWorkload(40)),
         RELOCATED_PAYLOADS_SOMETIMES_LOST(
                 10,
                 1,

@@ -19,18 +19,18 @@ class SegmentSimulationTest {
     }
 
     @Test
-    void soleVoterKeepsPayloadsWhoseReleaseWasNotSynced() {
+    void soleVoterKeepsPayloadsThroughPowerCuts() {
         assertThat(
                         run(
-                                        "soleVoterKeepsPayloadsWhoseReleaseWasNotSynced",
+                                        "soleVoterKeepsPayloadsThroughPowerCuts",
                                         1,
                                         SegmentSimulationTest::unsyncedReleases)
                                 .sealedBytes)
                 .isPositive();
     }
 
-    static void unsyncedReleases(FaultMix mix) {
-        mix.memoryShare = 1;
+    private static void unsyncedReleases(FaultMix mix) {
+        mix.memoryShare = 0.7;
         mix.submitShare = 0;
         mix.powerMs = 700;
         mix.maxStallMs = 600;

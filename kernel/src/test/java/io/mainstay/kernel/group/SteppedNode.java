@@ -124,7 +124,7 @@ public final class SteppedNode {
         runStarted();
     }
 
-    private void runStarted() {
+    public void runStarted() {
         for (Runnable body = started.poll(); body != null; body = started.poll()) {
             body.run();
         }

@@ -99,17 +99,20 @@ final class SegmentCleaner {
 
     /// Starts the check or a repair if one is due, else returns null.
     @Nullable CompletableFuture<?> startIfDue() {
-        if (!store.segments().isEmpty() && steps.now() - checkAt >= 0 && checkBackoff.isDue()) {
-            return checkBackoff.track(steps.onIoThread(this::check));
-        }
+
         List<SealedSegment> corrupt =
                 repairBackoff.isDue()
                         ? store.corruptSegments().keySet().stream()
                                 .filter(this::isBelowSnapshot)
                                 .toList()
                         : List.of();
-        // At random, so that one beyond repair does not block the others.
-        return corrupt.isEmpty() ? null : repairBackoff.track(repair(pick(corrupt)));
+        if (!corrupt.isEmpty()) {
+            // At random, so that one beyond repair does not block the others.
+            return repairBackoff.track(repair(pick(corrupt)));
+        }
+        boolean isDue =
+                !store.segments().isEmpty() && steps.now() - checkAt >= 0 && checkBackoff.isDue();
+        return isDue ? checkBackoff.track(steps.onIoThread(this::check)) : null;
     }
 
     private SealedSegment pick(List<SealedSegment> segments) {

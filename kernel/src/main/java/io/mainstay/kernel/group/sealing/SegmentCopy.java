@@ -79,8 +79,7 @@ final class SegmentCopy {
         }
         // A sole voter applies some entries before their sync. A power cut could undo one that
         // released a payload which this batch omits.
-        CompletableFuture<Boolean> synced =
-                steps.whenSynced(source.owner().rules().segmentSyncPosition(steps.journal.end()));
+        CompletableFuture<Boolean> synced = steps.whenSynced(steps.journal.end());
         batch.finish();
         steps.pollSync();
         return synced.isDone() ? commit() : synced.thenCompose(_ -> steps.onIoThread(this::commit));

@@ -92,10 +92,4 @@ public class HoldRules {
     public boolean mayInstallSnapshot(boolean complete) {
         return complete;
     }
-
-    /// Rule 10: sealed segments that omit a payload are committed once the entry that released it is
-    /// synced.
-    public long segmentSyncPosition(long journalEnd) {
-        return journalEnd;
-    }
 }

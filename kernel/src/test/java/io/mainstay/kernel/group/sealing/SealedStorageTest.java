@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// Tests a sole voter's sealed segments in virtual time. Sizes are a thousandth of the defaults.
 class SealedStorageTest {
@@ -127,6 +128,31 @@ class SealedStorageTest {
         assertThat(stats().files()).isOne();
         assertThat(disk.list("segments/1")).hasSize(2);
         assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void segmentsAreDeletedOnlyAfterTheReleaseIsSynced() {
+        fill(100);
+        int files = stats().files();
+        Proposal removeAll = new Proposal(Durability.LEADER_MEMORY, _ -> {});
+        LongStream.range(0, 100)
+                .forEach(
+                        i ->
+                                removeAll.add(
+                                        MachineId.QUEUES,
+                                        1,
+                                        PayloadMachine.remove(i * PayloadMachine.STORAGE_CLASSES)));
+        node.groups.group(GROUP).propose(removeAll);
+        for (int i = 0; i < 200; i++) {
+            node.clock.advance(Duration.ofMillis(50));
+            node.groups.scheduler.drive();
+            node.groups.scheduler.applyIteration();
+            node.runStarted();
+        }
+        assertThat(node.payloadMachines.get(GROUP).livePayloadBytes()).isZero();
+        assertThat(stats().files()).isPositive().isEqualTo(files);
+        node.settle();
+        assertThat(stats().files()).isZero();
     }
 
     @Test
