@@ -261,6 +261,10 @@ final class PeerChannel implements NetworkChannel {
         inFlight.remove(node);
         ApiMessage message = ApiKeys.forId(frame.api()).messageType.newResponse();
         message.read(new ByteBufferAccessor(frame.body()), frame.version());
+        if (message instanceof FetchResponseData fetched && namesEarlierReplica(fetched)) {
+            pending.future.complete(unreachable(pending.request));
+            return;
+        }
         RaftResponse.Inbound response =
                 new RaftResponse.Inbound(
                         frame.correlationId(), message, pending.request.destination());
@@ -274,6 +278,16 @@ final class PeerChannel implements NetworkChannel {
         } else {
             pending.future.complete(response);
         }
+    }
+
+    /// Whether a lagging node still takes a deleted replica of this node for the leader. The engine
+    /// would fail on that.
+    private boolean namesEarlierReplica(FetchResponseData fetched) {
+        if (fetched.responses().isEmpty()) {
+            return false;
+        }
+        var leader = fetched.responses().get(0).partitions().get(0).currentLeader();
+        return leader.leaderId() == group.nodeId && leader.leaderEpoch() >= group.term();
     }
 
     /// Whether the snapshot's payloads and files are stored locally, so that the snapshot itself
