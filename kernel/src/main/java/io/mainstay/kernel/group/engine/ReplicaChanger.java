@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.proposal.ProposalForwarder;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.journal.Journal;
@@ -379,8 +380,22 @@ public final class ReplicaChanger {
             onIoThread(
                     () -> {
                         store(changed);
-                        onDriver(() -> stop(runners));
+                        onDriver(() -> drain(runners));
                     });
+        }
+
+        /// Waits for the writes that clients began here, whose outcome would otherwise be unknown.
+        private void drain(List<GroupRunner> runners) {
+            long deadline = platform.clock().nanoTime() + ProposalForwarder.TIMEOUT_NANOS;
+            onDriverWhen(
+                    () -> runners.stream().allMatch(each -> isDrained(each.group(), deadline)),
+                    () -> stop(runners));
+        }
+
+        private static boolean isDrained(LocalGroup group, long deadline) {
+            return group.proposals.forwarder().isIdle()
+                    || !group.hasLiveLeader()
+                    || group.clock.nanoTime() - deadline >= 0;
         }
 
         private void stop(List<GroupRunner> runners) {

@@ -32,13 +32,16 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ProposalForwarder {
 
     /// Max time until the caller gets an outcome.
-    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    public static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// Resend interval, since a frame may be lost with its connection.
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// Retry interval while there is no leader, or the new leader is still applying earlier terms.
     private static final long SHORT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// A batcher submits its next proposal well within this time after an outcome.
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final ProposalTarget group;
     private final ProposalQueue queue;
@@ -56,6 +59,8 @@ public final class ProposalForwarder {
     /// The highest term with a locally applied and published entry. Written by the apply thread.
     private volatile int publishedTerm;
 
+    private volatile long lastOutcomeAt;
+
     /// @param seed a random number, used as the incarnation and as the base of proposal numbers
     ProposalForwarder(
             ProposalTarget group,
@@ -68,6 +73,7 @@ public final class ProposalForwarder {
         this.outbox = outbox;
         this.maxBytes = maxBytes;
         this.incarnation = seed;
+        this.lastOutcomeAt = group.clock().nanoTime() - IDLE_NANOS;
         this.numbers = new AtomicLong(seed >>> 2);
     }
 
@@ -97,6 +103,11 @@ public final class ProposalForwarder {
     /// Whether a submitted proposal waits to be applied locally. Any thread.
     public boolean hasPending() {
         return !pending.isEmpty();
+    }
+
+    /// Whether no proposal is pending, and none is about to follow a recent one. Any thread.
+    public boolean isIdle() {
+        return bytes.get() == 0 && group.clock().nanoTime() - lastOutcomeAt >= IDLE_NANOS;
     }
 
     /// Sends, resends and expires proposals; returns the nanoseconds until the next call is due.
@@ -373,6 +384,7 @@ public final class ProposalForwarder {
 
         @Override
         public void onOutcome(ProposalOutcome outcome) {
+            lastOutcomeAt = group.clock().nanoTime();
             bytes.addAndGet(-proposal.bytes());
             group.runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
         }
