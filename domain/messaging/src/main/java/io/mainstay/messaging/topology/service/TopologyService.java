@@ -22,6 +22,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
+import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
@@ -140,9 +141,11 @@ public final class TopologyService implements Topology {
         }
         if (change instanceof DeclareQueue queue) {
             QueuePlacer current = placer;
-            if (current != null
-                    && current.isEnabled().getAsBoolean()
-                    && QueueRules.isDurable(queue)) {
+            boolean isFinalized = current != null && current.isEnabled().getAsBoolean();
+            if (ColocationArgument.validate(queue, isFinalized) instanceof Rejected unsupported) {
+                return CompletableFuture.completedFuture(unsupported);
+            }
+            if (current != null && isFinalized && QueueRules.isDurable(queue)) {
                 return place(current, queue);
             }
             Integer hostNode = placement.chooseNode(queue, view());

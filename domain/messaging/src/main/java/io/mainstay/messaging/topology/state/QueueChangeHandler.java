@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.state;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
@@ -12,6 +13,7 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
+import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueArgument;
 import io.mainstay.messaging.topology.rules.QueueRules;
@@ -19,9 +21,11 @@ import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Applies queue declarations and deletions to the topology state.
 final class QueueChangeHandler {
@@ -59,10 +63,22 @@ final class QueueChangeHandler {
         VhostState vhost = state.vhost(request.vhost());
         QueueView current = vhost == null ? null : vhost.queue(request.name());
         if (current != null) {
-            return declareInGroup(current.group(), offset, request);
+            return Objects.equals(
+                            ColocationArgument.of(current.arguments()),
+                            ColocationArgument.of(request.arguments()))
+                    ? declareInGroup(current.group(), offset, request)
+                    : ColocationArgument.reject(request, "the queue exists with a different value");
         }
         DataGroups groups = dataGroups.get();
         int factor = groups.effectiveQueueFactor(command.factor());
+        List<QueueView> partners = vhost == null ? List.of() : partnersOf(vhost, request);
+        if (!partners.isEmpty()) {
+            return declareColocated(partners, factor, offset, request);
+        }
+        if (groups.initialCount() == 1 && factor == DataGroups.DEFAULT_FACTOR) {
+            // With groups.data=1, release 0.2.0 made every transaction over such queues atomic.
+            return declareInGroup(GroupKind.DATA.id(1), offset, request);
+        }
         Set<Integer> avoided = Set.copyOf(command.avoidedGroups());
         IntToLongFunction load =
                 group -> state.queues.countIn(group) + (avoided.contains(group) ? AVOIDED_LOAD : 0);
@@ -73,6 +89,43 @@ final class QueueChangeHandler {
                         TopologyOutcome.Reason.UNAVAILABLE,
                         "no raft group has the replication factor %d yet; retry".formatted(factor))
                 : declareInGroup(chosen.getFirst(), offset, request);
+    }
+
+    /// Returns the queues whose raft group a new one must share.
+    private List<QueueView> partnersOf(VhostState vhost, DeclareQueue request) {
+        String named =
+                Objects.requireNonNullElse(
+                        ColocationArgument.of(request.arguments()), request.name());
+        return Stream.of(
+                        vhost.queue(named),
+                        state.queues.findColocatedWith(vhost.name(), named),
+                        state.queues.findColocatedWith(vhost.name(), request.name()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private TopologyOutcome declareColocated(
+            List<QueueView> partners, int factor, long offset, DeclareQueue request) {
+        QueueView first = partners.getFirst();
+        for (QueueView partner : partners) {
+            DataGroup group = dataGroups.get().find(partner.group());
+            if (group == null
+                    || !group.isActive()
+                    || group.factor() != factor
+                    || partner.topic() != null) {
+                return ColocationArgument.reject(
+                        request,
+                        "queue '%s' is not stored in a data group with the replication factor %d"
+                                .formatted(partner.name(), factor));
+            }
+            if (partner.group() != first.group()) {
+                return ColocationArgument.reject(
+                        request,
+                        "queues '%s' and '%s' are in different raft groups"
+                                .formatted(first.name(), partner.name()));
+            }
+        }
+        return declareInGroup(first.group(), offset, request);
     }
 
     private TopologyOutcome declareInGroup(int group, long offset, DeclareQueue request) {

@@ -1,7 +1,10 @@
 package io.mainstay.messaging.topology.state;
 
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.view.PersistentMap;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -14,7 +17,25 @@ final class TopologyQueueIndex {
     private final TreeMap<String, TreeMap<Long, QueueView>> byOwner = new TreeMap<>();
     private final TreeMap<Integer, Integer> countByGroup = new TreeMap<>();
 
+    /// The queues with a [ColocationArgument], by virtual host and value.
+    private final TreeMap<String, TreeMap<Long, QueueView>> byPartner = new TreeMap<>();
+
+    private static String partnerKey(String vhost, String partner) {
+        return vhost.length() + ":" + vhost + partner;
+    }
+
+    /// Returns the oldest queue whose [ColocationArgument] has this value.
+    @Nullable QueueView findColocatedWith(String vhost, String partner) {
+        TreeMap<Long, QueueView> found = byPartner.get(partnerKey(vhost, partner));
+        return found == null ? null : found.firstEntry().getValue();
+    }
+
     void put(QueueView queue) {
+        if (ColocationArgument.of(queue.arguments()) instanceof String partner) {
+            byPartner
+                    .computeIfAbsent(partnerKey(queue.vhost(), partner), _ -> new TreeMap<>())
+                    .put(queue.id(), queue);
+        }
         if (byId.get(queue.id()) == null) {
             countByGroup.merge(queue.group(), 1, Integer::sum);
         }
@@ -29,16 +50,22 @@ final class TopologyQueueIndex {
             countByGroup.merge(queue.group(), -1, Integer::sum);
         }
         byId = byId.without(queue.id());
-        TreeMap<Long, QueueView> owned = byOwner.get(queue.owner());
-        if (owned != null) {
-            owned.remove(queue.id());
-            if (owned.isEmpty()) {
-                byOwner.remove(queue.owner());
-            }
+        remove(byOwner, queue.owner(), queue);
+        if (ColocationArgument.of(queue.arguments()) instanceof String partner) {
+            remove(byPartner, partnerKey(queue.vhost(), partner), queue);
+        }
+    }
+
+    private static void remove(
+            TreeMap<String, TreeMap<Long, QueueView>> index, String key, QueueView queue) {
+        TreeMap<Long, QueueView> queues = index.get(key);
+        if (queues != null && queues.remove(queue.id()) != null && queues.isEmpty()) {
+            index.remove(key);
         }
     }
 
     void clear() {
+        byPartner.clear();
         byId = PersistentMap.empty();
         byOwner.clear();
         countByGroup.clear();

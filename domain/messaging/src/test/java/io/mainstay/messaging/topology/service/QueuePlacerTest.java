@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.rules.ColocationArgument;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,7 @@ class QueuePlacerTest {
     private final SortedMap<Integer, DataGroup> groups = new TreeMap<>();
     private final Set<Integer> leaderless = new HashSet<>();
     private int minFactor = 1;
+    private int initialCount = 3;
     private TopologyFixture topology = new TopologyFixture(3, this::dataGroups);
     private final QueuePlacer placer =
             new QueuePlacer(
@@ -42,7 +44,8 @@ class QueuePlacerTest {
     private int names;
 
     private DataGroups dataGroups() {
-        return new DataGroups(groups, 3, groups.size(), minFactor, Set.of(), Map.of(), false);
+        return new DataGroups(
+                groups, initialCount, groups.size(), minFactor, Set.of(), Map.of(), false);
     }
 
     private CompletableFuture<Integer> ensureGroups(int requested) {
@@ -158,5 +161,51 @@ class QueuePlacerTest {
                 .containsExactly(1, 3);
         leaderless.addAll(List.of(1, 2));
         assertThat(place(2, Map.of("x-copies", 1))).containsExactly(3, 3);
+    }
+
+    @Test
+    void colocatedQueuesShareAGroupInAnyOrderOfDeclaration() {
+        Map<String, Object> withInput = Map.of("x-colocate-with", "input");
+        DataGroup group = place("early", withInput);
+        topology = topology.restored();
+        addGroups(3);
+        assertThat(
+                        List.of(
+                                place("second", withInput),
+                                place("input", Map.of()),
+                                place("late", withInput),
+                                place("late", withInput)))
+                .containsOnly(group);
+        assertThat(place("other", Map.of()))
+                .isNotEqualTo(group)
+                .isEqualTo(place("added", Map.of("x-colocate-with", "other")));
+    }
+
+    @Test
+    void impossibleColocationIsRejected() {
+        place("a", Map.of());
+        place("b", Map.of("x-colocate-with", "between"));
+        FieldTable withA = new FieldTable(Map.of("x-colocate-with", "a"));
+        FieldTable otherFactor = new FieldTable(Map.of("x-colocate-with", "a", "x-copies", 1));
+        for (var request :
+                List.of(
+                        declare("b", withA),
+                        declare("between", withA),
+                        declare("c", otherFactor))) {
+            assertThat(topology.apply(placer.prepare(request, topology.vhost()).join()))
+                    .isInstanceOf(TopologyOutcome.Rejected.class);
+        }
+        assertThat(ColocationArgument.validate(declare("c", withA), true)).isNull();
+        assertThat(ColocationArgument.validate(declare("c", withA), false)).isNotNull();
+        assertThat(
+                        ColocationArgument.validate(
+                                declare("c", new FieldTable(Map.of("x-colocate-with", 1))), true))
+                .isNotNull();
+    }
+
+    @Test
+    void clusterWithOneInitialGroupKeepsItsQueuesTogether() {
+        initialCount = 1;
+        assertThat(place(4, Map.of())).containsOnly(1);
     }
 }

@@ -1,0 +1,45 @@
+package io.mainstay.messaging.topology.rules;
+
+import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.message.FieldTable;
+
+import org.jspecify.annotations.Nullable;
+
+/// The queue argument that stores a queue in the same raft group as the queue that it names, and as
+/// all others that name it. It is no [QueueArgument], because replicas of release 0.2.0 ignore it.
+public final class ColocationArgument {
+
+    public static final String NAME = "x-colocate-with";
+
+    private ColocationArgument() {}
+
+    public static @Nullable String of(FieldTable arguments) {
+        return arguments.get(NAME) instanceof String partner && !partner.isEmpty() ? partner : null;
+    }
+
+    /// Rejects a declaration in which the argument would have no effect.
+    public static @Nullable Rejected validate(DeclareQueue request, boolean isFinalized) {
+        if (request.arguments().get(NAME) == null) {
+            return null;
+        }
+        if (of(request.arguments()) == null) {
+            return reject(request, "expected a queue name");
+        }
+        if (!QueueRules.isDurable(request) || request.arguments().get(TopicArgument.NAME) != null) {
+            return reject(request, "the queue must be durable, not exclusive, and have no x-topic");
+        }
+        return isFinalized ? null : reject(request, "run 'mainstay cluster finalize' first");
+    }
+
+    public static Rejected reject(DeclareQueue request, String reason) {
+        return new Rejected(
+                Reason.PRECONDITION_FAILED,
+                "invalid arg '%s' for %s: %s"
+                        .formatted(
+                                NAME,
+                                RabbitResourceNames.queue(request.vhost(), request.name()),
+                                reason));
+    }
+}
