@@ -11,10 +11,12 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -149,6 +151,43 @@ class TopicsAsStreamsTest {
                 assertThat(body(next(inbox))).isEqualTo("late");
                 assertThat(channel.messageCount("payments")).isEqualTo(51);
             }
+        }
+    }
+
+    @Test
+    void smallBatchLimitKeepsTheOrderAndAPeekStartsAtTheOldestRecord() throws Exception {
+        try (Admin admin =
+                        Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + node.kafkaPort()));
+                Channel channel = rabbit.createChannel()) {
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic("small", 1, (short) 1)
+                                            .configs(Map.of("max.message.bytes", "150000"))))
+                    .all()
+                    .get();
+            stream("small", "small").close();
+            // One commit publishes all six at once. Five exceed the limit, and the last does not.
+            channel.txSelect();
+            for (int i = 0; i < 6; i++) {
+                channel.basicPublish(
+                        "",
+                        "small",
+                        null,
+                        ("" + i).repeat(100_000).getBytes(StandardCharsets.UTF_8));
+            }
+            channel.txCommit();
+            assertThat(records("small", 6).stream().map(each -> each.value().charAt(0)).toList())
+                    .isSorted();
+
+            admin.deleteRecords(
+                            Map.of(new TopicPartition("small", 0), RecordsToDelete.beforeOffset(5)))
+                    .all()
+                    .get();
+            assertThat(
+                            new InProcessCli(Map.of())
+                                    .run("peek", "small", "--server", node.httpUrl())
+                                    .out())
+                    .contains("55555");
         }
     }
 

@@ -28,6 +28,9 @@ public interface TopicRecordAccess {
     /// Returns the number of partitions, or 0 if the topic does not exist.
     int partitionCount(String topic);
 
+    /// Returns the topic's `max.message.bytes`, which limits one [#append]; 0 if it does not exist.
+    int maxBatchBytes(String topic);
+
     /// Returns the partition for a record key, the same one that Kafka's producers choose.
     ///
     /// @param partitions at least one

@@ -27,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
 final class TopicStreamConsumer implements QueueConsumer {
 
     private static final int FETCH_BYTES = 256 << 10;
+    private static final int SEARCH_ATTEMPTS = 3;
 
     /// The read-ahead that a consumer keeps when the [ReadAheadBudget] is exhausted.
     private static final int MIN_READ_AHEAD_BYTES = 16 << 10;
@@ -137,17 +138,29 @@ final class TopicStreamConsumer implements QueueConsumer {
                     subscribeAt(Math.max(current.start(), current.committedEnd() - 1));
             case StreamOffset.Next _ -> subscribeAt(current.end());
             case StreamOffset.At(long number) -> subscribeAt(Math.max(number, current.start()));
-            case StreamOffset.Since(long timeMs) -> subscribeSince(timeMs, current);
+            case StreamOffset.Since(long timeMs) -> subscribeSince(timeMs, current, 1);
         }
     }
 
-    /// After a failed search the consumer starts at the oldest record, which skips none.
-    private void subscribeSince(long timeMs, Offsets current) {
+    private void subscribeSince(long timeMs, Offsets current, int attempt) {
         var _ =
                 topics.findOffsetByTime(source.topic(), partition, timeMs)
-                        .thenApply(found -> found.orElse(current.end()))
-                        .exceptionally(_ -> current.start())
-                        .thenAccept(first -> runOnEventLoop(() -> subscribeAt(first)));
+                        .<Runnable>thenApply(
+                                found -> () -> subscribeAt(found.orElse(current.end())))
+                        .exceptionally(_ -> () -> onSearchFailed(timeMs, current, attempt))
+                        .thenAccept(this::runOnEventLoop);
+    }
+
+    /// A search fails if its replica moves away.
+    private void onSearchFailed(long timeMs, Offsets current, int attempt) {
+        if (attempt < SEARCH_ATTEMPTS && !closed) {
+            subscribeSince(timeMs, current, attempt + 1);
+        } else {
+            reject(
+                    Reason.INACCESSIBLE,
+                    "the search by timestamp in topic '%s' failed; retry, or give a numeric offset"
+                            .formatted(source.topicName()));
+        }
     }
 
     private void subscribeAt(long first) {

@@ -124,7 +124,9 @@ final class TopicStreamPublisher {
         }
         PartitionKey partitionKey = new PartitionKey(pending.stream.topic(), partition);
         Batch batch = openBatches.computeIfAbsent(partitionKey, absent -> new Batch());
-        if (batch.bytes > 0 && batch.bytes + pending.bytes > BATCH_BYTES) {
+        // Sizes are estimates, and later batches would overtake the retries of a rejected one.
+        int maxBytes = Math.min(BATCH_BYTES, access.maxBatchBytes(partitionKey.topic) / 2);
+        if (batch.bytes > 0 && batch.bytes + pending.bytes > maxBytes) {
             send(access, partitionKey, batch.messages);
             batch = new Batch();
             openBatches.put(partitionKey, batch);

@@ -91,6 +91,13 @@ class TopicStreamConsumerTest {
         assertThat(subscriber.consumer.isClosed()).isTrue();
     }
 
+    @Test
+    void failedTimestampSearchIsRepeatedInsteadOfStartingAtTheOldestRecord() {
+        Subscriber subscriber =
+                new Subscriber(new StreamOffset.Since(1), CompletableFuture.completedFuture(null));
+        assertThat(subscriber.delivered).containsExactly(19L);
+    }
+
     private void runTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
@@ -103,6 +110,7 @@ class TopicStreamConsumerTest {
         final TopicStreamConsumer consumer;
         final CompletableFuture<Void> offsetsKnown;
         int reads;
+        int searches;
         long topicId;
 
         Subscriber() {
@@ -188,6 +196,11 @@ class TopicStreamConsumerTest {
         }
 
         @Override
+        public int maxBatchBytes(String topic) {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
         public int partitionCount(String topic) {
             return 1;
         }
@@ -217,7 +230,9 @@ class TopicStreamConsumerTest {
         @Override
         public CompletableFuture<Optional<Long>> findOffsetByTime(
                 String topic, int partition, long timeMs) {
-            throw new UnsupportedOperationException();
+            return ++searches == 1
+                    ? CompletableFuture.failedFuture(new IllegalStateException("moved"))
+                    : CompletableFuture.completedFuture(Optional.of(19L));
         }
 
         @Override

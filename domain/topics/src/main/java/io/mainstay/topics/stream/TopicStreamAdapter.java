@@ -12,6 +12,7 @@ import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespaces;
@@ -19,6 +20,8 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.jspecify.annotations.Nullable;
 
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +116,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     public int partitionCount(String topic) {
         TopicView view = topicStore.topics().topic(topic);
         return view == null ? 0 : view.partitions();
+    }
+
+    @Override
+    public int maxBatchBytes(String topic) {
+        TopicView view = topicStore.topics().topic(topic);
+        return view == null ? 0 : (int) view.number(TopicSetting.MAX_MESSAGE_BYTES);
     }
 
     @Override
@@ -226,14 +235,24 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                     .formatted(QualifiedName.nameOf(topic))));
             return;
         }
+        Runnable unavailable =
+                () -> {
+                    if (waitMs > 0) {
+                        backedOff.add(() -> done.accept(new ReadResult(List.of(), offset, "")));
+                    } else {
+                        done.accept(unreadable(offset, "the partition has no leader"));
+                    }
+                };
         topicStore.readOrForward(
                 new TopicStore.ReadRequest(view, partition, offset, maxBytes, true),
                 waitMs,
                 outcome -> {
-                    if (waitMs > 0 && outcome instanceof ReadOutcome.NotLeader) {
-                        backedOff.add(() -> done.accept(new ReadResult(List.of(), offset, "")));
+                    if (outcome instanceof ReadOutcome.OutOfRange(var range)
+                            && offset < range.start()) {
+                        read(topic, partition, range.start(), maxBytes, waitMs, done);
                     } else {
-                        workers.submit(() -> done.accept(decode(outcome, offset)));
+                        workers.submit(
+                                () -> decode(outcome, offset).ifPresentOrElse(done, unavailable));
                     }
                 });
     }
@@ -245,13 +264,15 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
         }
     }
 
-    private static ReadResult decode(ReadOutcome outcome, long offset) {
+    /// Returns nothing if the read must be repeated at another replica.
+    private static Optional<ReadResult> decode(ReadOutcome outcome, long offset) {
         try {
-            return piece(outcome, offset);
+            return Optional.ofNullable(piece(outcome, offset));
+
         } catch (RecordBatchCodec.OversizedRecordException e) {
-            return unreadable(offset, String.valueOf(e.getMessage()));
+            return Optional.of(unreadable(offset, String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
-            return unreadable(offset, e.toString());
+            return Optional.of(unreadable(offset, e.toString()));
         }
     }
 
@@ -262,22 +283,26 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 "records at offset %d cannot be read: %s".formatted(offset, reason));
     }
 
-    private static ReadResult piece(ReadOutcome outcome, long offset) {
+    private static @Nullable ReadResult piece(ReadOutcome outcome, long offset) {
         return switch (outcome) {
             case ReadOutcome.Found(PartitionOffsets range, var records, var aborted) -> {
                 if (records.bytes() == 0) {
                     // Compaction removed all records up to there.
                     yield new ReadResult(List.of(), Math.max(offset, range.stableEnd()), "");
                 }
-                RecordBatchCodec.Decoded read =
-                        RecordBatchCodec.decode(offset, records.copy(), aborted);
+                ByteBuffer batches;
+                try {
+                    batches = records.copy();
+                } catch (UncheckedIOException deletedMeanwhile) {
+                    yield null;
+                }
+                RecordBatchCodec.Decoded read = RecordBatchCodec.decode(offset, batches, aborted);
                 yield new ReadResult(read.records(), read.next(), "");
             }
-            case ReadOutcome.OutOfRange(PartitionOffsets range) ->
-                    new ReadResult(List.of(), Math.max(offset, range.start()), "");
+            case ReadOutcome.OutOfRange _ -> new ReadResult(List.of(), offset, "");
             case ReadOutcome.NoPartition _ ->
                     new ReadResult(List.of(), offset, "the topic was deleted");
-            case ReadOutcome.NotLeader _ -> unreadable(offset, "the partition has no leader");
+            case ReadOutcome.NotLeader _ -> null;
             case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
         };
     }
