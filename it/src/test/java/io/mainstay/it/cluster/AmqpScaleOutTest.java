@@ -44,6 +44,8 @@ class AmqpScaleOutTest {
     private final List<QueueFlow> flows = new ArrayList<>();
     private final ScheduledExecutorService publishers = Executors.newScheduledThreadPool(16);
 
+    private long publishDelayMs = 250;
+
     @AfterEach
     void close() {
         publishers.shutdownNow();
@@ -116,6 +118,30 @@ class AmqpScaleOutTest {
                                 && count.intValue() == 2);
         assertThat(idle.basicGet("idle", true)).isNotNull();
         assertThat(connect(4).createChannel().queueDelete("idle").getMessageCount()).isOne();
+    }
+
+    @Test
+    void plannedMovesUnderFullLoadCauseNoNackAndNoDuplicate() throws Exception {
+        routes.retainAll(Set.of(Route.TOPIC_STREAM, Route.DEAD_LETTER, Route.DELAYED));
+        publishDelayMs = 1;
+        cluster = TestCluster.embedded(home, 1, "cluster.max-moves-per-node=16");
+        startFlows("a", 1, 1);
+        startFlows("b", 1, 1);
+        cluster.growTo(4);
+        cluster.awaitBalanced();
+        assertThat(
+                        cluster.call(
+                                        "POST",
+                                        "/copies",
+                                        CliJson.write(Map.of("from", "n1", "to", "n4")))
+                                .status())
+                .isEqualTo(200);
+        cluster.awaitStatus(
+                "no replicas on n1",
+                status -> TestCluster.perNode(status, "queueVotes").getFirst() == 0);
+        cluster.awaitBalanced();
+        flows.forEach(QueueFlow::assertProgress);
+        flows.forEach(QueueFlow::assertNoDuplicates);
     }
 
     private void assertNewQueuesSpread() throws Exception {
@@ -209,7 +235,9 @@ class AmqpScaleOutTest {
         for (Route route : routes) {
             QueueFlow flow = new QueueFlow(prefix, route, from, to);
             flows.add(flow);
-            var _ = publishers.scheduleWithFixedDelay(flow::publish, 0, 250, TimeUnit.MILLISECONDS);
+            var _ =
+                    publishers.scheduleWithFixedDelay(
+                            flow::publish, 0, publishDelayMs, TimeUnit.MILLISECONDS);
         }
         flows.forEach(QueueFlow::assertProgress);
     }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /// Sends numbered messages along one route, and checks what its consumers receive. Its channels are
@@ -50,6 +51,7 @@ final class QueueFlow {
     private final Channel publisher;
     private final List<String> problems = new CopyOnWriteArrayList<>();
     private final List<Set<Integer>> receivedByQueue = new ArrayList<>();
+    private final AtomicInteger duplicates = new AtomicInteger();
     private volatile int sent;
 
     QueueFlow(String prefix, Route route, Connection from, Connection to) throws IOException {
@@ -121,10 +123,15 @@ final class QueueFlow {
                 false,
                 (_, delivery) -> {
                     int number = ByteBuffer.wrap(delivery.getBody()).getInt();
+                    boolean isNew = received.add(number);
                     boolean isInOrder =
-                            received.add(number)
+                            isNew
                                     ? number == received.size() - 1
                                     : delivery.getEnvelope().isRedeliver();
+                    boolean isDuplicate = !isNew && !isInOrder;
+                    if (isDuplicate) {
+                        duplicates.incrementAndGet();
+                    }
                     if (!isInOrder && !REPUBLISHED.contains(route)) {
                         problems.add(
                                 "message %d arrived as number %d"
@@ -173,6 +180,13 @@ final class QueueFlow {
     /// Waits until a further message, and all before it, have arrived.
     void assertProgress() {
         awaitMessage(sent);
+    }
+
+    /// Holds as long as no node has failed. A half message is a branch call, which any new leader repeats.
+    void assertNoDuplicates() {
+        if (route != Route.HALF_MESSAGE) {
+            assertThat(duplicates).as("duplicates in " + name).hasValue(0);
+        }
     }
 
     /// Like [#publish], and waits until the messages have arrived.

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /// The API through which a domain writes and reads the state of one raft group on this node.
@@ -139,11 +140,21 @@ public interface RaftGroup {
     void addListener(LeadershipListener listener);
 
     interface LeadershipListener {
+        long TRANSFER_WAIT_MS = 2_000;
+
         /// Called when this replica has become the leader and has applied all earlier terms.
         void onLeadershipGained(int term);
 
         /// Called when this replica is no longer the leader, or the group is fenced.
         void onLeadershipLost(int term);
+
+        /// Called on any thread, perhaps repeatedly, before a planned transfer of the leadership. Must
+        /// not block. The transfer waits up to [#TRANSFER_WAIT_MS] for the result, and may then still fail.
+        ///
+        /// @return completes when the work that the next leader would repeat is in the log
+        default CompletableFuture<?> prepareTransfer() {
+            return CompletableFuture.completedFuture(true);
+        }
     }
 
     /// The status of a group at one instant; may be stale when read.

@@ -320,4 +320,34 @@ class TcpClusterTest {
         await().atMost(LONG).until(() -> fetches.get() > VOTERS);
         assertThat(bulk.getNow(null) instanceof ProposalOutcome.Applied).isFalse();
     }
+
+    @Test
+    void transferProceedsWithoutAListenerThatNeverGetsReady() throws Exception {
+        start(true);
+        ClusterNode first = leader();
+        CompletableFuture<Integer> gained = new CompletableFuture<>();
+        CompletableFuture<Integer> lost = new CompletableFuture<>();
+        first.groups
+                .group(1)
+                .addListener(
+                        new RaftGroup.LeadershipListener() {
+                            @Override
+                            public void onLeadershipGained(int term) {
+                                gained.complete(term);
+                            }
+
+                            @Override
+                            public void onLeadershipLost(int term) {
+                                lost.complete(term);
+                            }
+
+                            @Override
+                            public CompletableFuture<?> prepareTransfer() {
+                                return new CompletableFuture<>();
+                            }
+                        });
+        int term = gained.get(1, TimeUnit.MINUTES);
+        first.groups.resign(1, -1);
+        assertThat(lost.get(1, TimeUnit.MINUTES)).isEqualTo(term);
+    }
 }

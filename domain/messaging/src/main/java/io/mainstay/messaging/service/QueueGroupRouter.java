@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -192,6 +193,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
             public void onLeadershipGained(int term) {
                 terms.put(group, term);
                 dispatcher.onLeadershipGained();
+            }
+
+            @Override
+            public CompletableFuture<?> prepareTransfer() {
+                return dispatcher.prepareTransfer();
             }
 
             @Override

@@ -7,6 +7,7 @@ import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Makes the new leader of a raft group read the latest topology before it serves the group's
 /// queues. Its local view may be older than the group's state. Without the read, it would delete a
@@ -63,6 +64,11 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
             serving = true;
             runWaiters();
         }
+    }
+
+    @Override
+    public CompletableFuture<?> prepareTransfer() {
+        return delegate.prepareTransfer();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.kernel.group.RaftGroup.LeadershipListener;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Notifies the listeners of a raft group when its local replica gains or loses the leadership. A
@@ -36,6 +37,14 @@ final class LeadershipNotifier {
                     }
                 },
                 reason -> listeners.add(listener));
+    }
+
+    /// See [LeadershipListener#prepareTransfer]. Any thread.
+    CompletableFuture<?> prepareTransfer() {
+        return CompletableFuture.allOf(
+                listeners.stream()
+                        .map(LeadershipListener::prepareTransfer)
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     void notifyGained(int gainedTerm) {

@@ -15,6 +15,8 @@ import org.apache.kafka.raft.LeaderState;
 import org.apache.kafka.raft.LeaderState.ReplicaState;
 import org.apache.kafka.raft.RaftRequest;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -26,6 +28,8 @@ import java.util.function.Function;
 /// Adds and removes the voters of one raft group, one at a time, and transfers its leadership. Runs
 /// on the leader. Confined to the driver thread.
 public final class QuorumMembership {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
 
     private static final int TIMEOUT_MS = (int) TimeUnit.SECONDS.toMillis(10);
 
@@ -41,6 +45,7 @@ public final class QuorumMembership {
     private final PeerChannel channel;
     private final String clusterId;
     private final EngineClock time;
+    private @Nullable Preparation preparation;
     private @Nullable LeadershipTransfer transfer;
 
     /// The last term that this replica led, and its start on the engine's clock.
@@ -190,7 +195,8 @@ public final class QuorumMembership {
         return code == Errors.NONE.code() ? "" : Errors.forCode(code).name();
     }
 
-    /// Resigns the leadership and notifies the voters, which start an election immediately.
+    /// Resigns the leadership once its listeners are prepared. The voters then start an election
+    /// immediately.
     ///
     /// @param successor the preferred next leader, or -1. A voter needs all entries to be elected,
     ///     so appends are paused until the successor has them. If that times out, this replica
@@ -201,6 +207,40 @@ public final class QuorumMembership {
         if (term < 0 || group.soleVoter) {
             return false;
         }
+        long deadline =
+                preparation != null && preparation.term == term
+                        ? preparation.deadline
+                        : group.clock.nanoTime()
+                                + TimeUnit.MILLISECONDS.toNanos(
+                                        RaftGroup.LeadershipListener.TRANSFER_WAIT_MS);
+        preparation =
+                new Preparation(successor, term, deadline, group.leadership.prepareTransfer());
+        var _ = preparation.ready.thenRun(() -> group.runOnDriver(this::resignIfPrepared));
+        resignIfPrepared();
+        return true;
+    }
+
+    private record Preparation(
+            int successor, int term, long deadline, CompletableFuture<?> ready) {}
+
+    private void resignIfPrepared() {
+        Preparation current = preparation;
+        if (current != null
+                && (current.ready.isDone() || group.clock.nanoTime() - current.deadline >= 0)) {
+            preparation = null;
+            if (current.term == group.leaderTerm && !group.soleVoter) {
+                if (!current.ready.isDone()) {
+                    LOG.warn(
+                            "Transferring the leadership of raft group {} with work in flight after {} ms; a dead letter or delayed message may be duplicated",
+                            group.name(),
+                            RaftGroup.LeadershipListener.TRANSFER_WAIT_MS);
+                }
+                resignNow(current.successor, current.term);
+            }
+        }
+    }
+
+    private void resignNow(int successor, int term) {
         if (successor < 0) {
             channel.setSuccessor(successor);
             client.resign(term);
@@ -209,12 +249,12 @@ public final class QuorumMembership {
                     new LeadershipTransfer(
                             successor, term, group.clock.nanoTime() + CATCH_UP_NANOS);
         }
-        return true;
     }
 
     /// Advances a leadership transfer, and returns whether appends must pause. Called in each
     /// iteration before appending.
     boolean pausesAppends() {
+        resignIfPrepared();
         LeadershipTransfer current = transfer;
         if (current == null) {
             return false;

@@ -22,10 +22,26 @@ public final class DelayedExchangeManager {
     private final Map<Long, LeaderDelayedExchange> exchanges = new HashMap<>();
     private final Set<LeaderDelayedExchange> dirty = new LinkedHashSet<>();
     private long nextDueMs = Long.MAX_VALUE;
+    private boolean paused;
 
     public DelayedExchangeManager(QueueMachine machine, DelayedExchangeContext context) {
         this.machine = machine;
         this.context = context;
+    }
+
+    /// While paused, the messages in flight are completed, and further ones stay in their exchange.
+    public void setPaused(boolean value) {
+        paused = value;
+        dirty.addAll(exchanges.values());
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    /// Whether no message is being routed or settled.
+    public boolean isDrained() {
+        return exchanges.values().stream().allMatch(LeaderDelayedExchange::isDrained);
     }
 
     void markDirty(LeaderDelayedExchange exchange) {

@@ -108,6 +108,10 @@ final class LeaderDelayedExchange {
         state = null;
     }
 
+    boolean isDrained() {
+        return inFlight.isEmpty();
+    }
+
     QueueStats stats() {
         DelayedExchangeState waiting = state;
         return waiting == null
@@ -132,7 +136,7 @@ final class LeaderDelayedExchange {
             return;
         }
         nextDueMs = Long.MAX_VALUE;
-        boolean more = true;
+        boolean more = !manager.isPaused();
         while (more
                 && !reading
                 && inFlight.size() <= BATCH_MESSAGES

@@ -51,6 +51,11 @@ final class DeadLetterPublisher {
     private int inFlight;
     private boolean loading;
 
+    /// The dead letters in flight that have an original to settle.
+    private int originalsInFlight;
+
+    private long lastSettled = ReadyMessages.NONE;
+
     /// @param rejected the message, if the queue rejected the publish; it then has no sequence
     private record PendingDeadLetter(
             long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
@@ -64,9 +69,36 @@ final class DeadLetterPublisher {
         return waiting.size() + inFlight >= MAX_PENDING;
     }
 
+    /// Whether the log has the settlement of every message whose dead letter was published.
+    boolean isDrained() {
+        return originalsInFlight == 0
+                && (lastSettled == ReadyMessages.NONE || !queue.contains(lastSettled));
+    }
+
+    /// A rejected publish never waits for a [RepublishPause]: the next leader would not know of it.
+    private boolean isPaused(PendingDeadLetter item) {
+        return item.rejected == null && dispatcher.isRepublishPaused();
+    }
+
+    private @Nullable PendingDeadLetter nextDue() {
+        for (PendingDeadLetter item : waiting) {
+            if (!isPaused(item)) {
+                return item;
+            }
+        }
+        return null;
+    }
+
+    private void countInFlight(PendingDeadLetter item, int change) {
+        inFlight += change;
+        originalsInFlight += item.rejected == null ? change : 0;
+    }
+
     void add(long sequence, DeadLetterReason reason) {
         waiting.add(new PendingDeadLetter(sequence, reason, null));
-        drain();
+        if (!dispatcher.isRepublishPaused()) {
+            drain();
+        }
     }
 
     /// Dead-letters a publish that the full queue rejected.
@@ -79,13 +111,12 @@ final class DeadLetterPublisher {
         }
     }
 
-    private void drain() {
+    void drain() {
         if (queue.isClosed()) {
             waiting.clear();
             return;
         }
-        while (!loading && !waiting.isEmpty() && inFlight < MAX_PENDING) {
-            PendingDeadLetter next = waiting.peek();
+        while (!loading && inFlight < MAX_PENDING && nextDue() instanceof PendingDeadLetter next) {
             RejectedMessage rejected = next.rejected;
             QueueEntry entry = rejected == null ? queue.entry(next.sequence) : rejected.entry();
             ByteBuffer bytes = dispatcher.messageLoader().cached(entry);
@@ -98,7 +129,7 @@ final class DeadLetterPublisher {
                 dispatcher.messageLoader().executeRead(() -> load(next, entry, chunks));
                 return;
             }
-            waiting.remove();
+            waiting.remove(next);
             publish(next, new StoredMessage(bytes));
         }
     }
@@ -130,15 +161,15 @@ final class DeadLetterPublisher {
 
     private void onLoaded(PendingDeadLetter next, ByteBuffer bytes) {
         loading = false;
-        if (waiting.peek() == next) {
-            waiting.remove();
+        if (nextDue() == next) {
+            waiting.remove(next);
             publish(next, new StoredMessage(bytes));
         }
         drain();
     }
 
     private void publish(PendingDeadLetter item, StoredMessage message) {
-        inFlight++;
+        countInFlight(item, 1);
         Set<QueueView> targets = new LinkedHashSet<>();
         RepublishedMessage deadLetter = buildDeadLetter(item, message, targets);
         MessageSpanFactory traces = dispatcher.context().tracer();
@@ -164,7 +195,7 @@ final class DeadLetterPublisher {
                                     "UNCONFIRMED",
                                     "The dead letter was not confirmed and will be retried");
                         }
-                        inFlight--;
+                        countInFlight(item, -1);
                         dispatcher.retryLater(
                                 () -> {
                                     waiting.addFirst(item);
@@ -191,8 +222,9 @@ final class DeadLetterPublisher {
     }
 
     private void onDeadLettered(PendingDeadLetter item) {
-        inFlight--;
+        countInFlight(item, -1);
         if (item.rejected == null) {
+            lastSettled = item.sequence;
             queue.onDeadLettered(item.sequence);
         }
         dispatcher.markDirty(queue);

@@ -129,6 +129,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
         overflow.onPublishRejected(message);
     }
 
+    DeadLetterPublisher deadLetters() {
+        return deadLetters;
+    }
+
     /// Dead-letters or drops a message that is neither ready nor unacked any more.
     void discard(long sequence, DeadLetterReason reason) {
         if (isClosed()) {

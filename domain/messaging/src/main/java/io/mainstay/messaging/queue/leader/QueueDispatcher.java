@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -55,6 +56,7 @@ public final class QueueDispatcher {
     private final DelayedExchangeManager delayedExchanges;
     private final StreamReplicaManager streamReplicas;
     private final QueueHousekeeper housekeeper;
+    private final RepublishPause republishPause;
     private final DispatcherInbox inbox = new DispatcherInbox();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Set<AbstractLeaderQueue> dirty = new LinkedHashSet<>();
@@ -83,6 +85,7 @@ public final class QueueDispatcher {
         this.messageLoader = new MessageLoader(group, machine, context::executeRead);
         this.delayedExchanges =
                 new DelayedExchangeManager(machine, new DelayedExchangeAdapter(this, context));
+        this.republishPause = new RepublishPause(this, group, delayedExchanges);
         this.housekeeper = new QueueHousekeeper(this, machine);
         this.streamReplicas = new StreamReplicaManager(this, group, machine);
         this.queues =
@@ -385,12 +388,26 @@ public final class QueueDispatcher {
         }
     }
 
+    /// See [RaftGroup.LeadershipListener#prepareTransfer].
+    public CompletableFuture<?> prepareTransfer() {
+        CompletableFuture<Boolean> drained = new CompletableFuture<>();
+        // Also before this dispatcher has learned of the leadership.
+        submit(() -> republishPause.begin(drained));
+        return drained;
+    }
+
+    boolean isRepublishPaused() {
+        return republishPause.isActive();
+    }
+
     /// Called when this node loses leadership. Apply thread only.
     public void onLeadershipLost() {
         inbox.onLeadershipLost();
+
         leadershipEpoch++;
         recovering = false;
         queues.shutDownAll();
+        republishPause.end();
         dirty.clear();
         logWriter.onLeadershipLost();
         timers.cancelLeaderTimers();
@@ -435,6 +452,7 @@ public final class QueueDispatcher {
                 housekeeper.scheduleExpiry();
                 logWriter.proposeIfDue();
             }
+            republishPause.onIteration();
             flushOutboxes();
             if (timers.isDue(nowMs() + IDLE_TICK_MS)) {
                 context.requestTick();

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -281,6 +282,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                                                 workload.consumers()
                                                         .onUsed(queue.id(), host.nanos()));
                         dispatcher.onLeadershipGained();
+                    }
+
+                    @Override
+                    public CompletableFuture<?> prepareTransfer() {
+                        return dispatcher.prepareTransfer();
                     }
 
                     @Override
