@@ -390,8 +390,7 @@ class ClusterMonitoringTest {
                 Files.readString(PrometheusTools.ALERTS)
                         + Files.readString(PrometheusTools.DASHBOARD);
         Set<String> named =
-                Pattern.compile(
-                                "\\b(mainstay|kafka|zk|process|system|jvm)_(?!namespace|protocol)[a-z_]+")
+                Pattern.compile("\\b(mainstay|kafka|zk|process|system|jvm)_(?!namespace)[a-z_]+")
                         .matcher(queries)
                         .results()
                         .map(found -> found.group())
