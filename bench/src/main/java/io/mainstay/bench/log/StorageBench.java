@@ -74,6 +74,12 @@ public final class StorageBench implements Callable<Integer> {
     @Option(names = "--node-only", description = "Skip the Kafka broker")
     private boolean nodeOnly;
 
+    @Option(
+            names = "--tiered",
+            description =
+                    "Finally evict the node's topic to the store in the MAINSTAY_OBJECT_STORE_* variables, and read it from there; the objects remain")
+    private boolean tiered;
+
     /// A start, up to the first response with the end offsets of all partitions.
     private record Start(double seconds, double cpuSeconds, long readBytes) {}
 
@@ -132,6 +138,9 @@ public final class StorageBench implements Callable<Integer> {
                 client().createTopic(TOPIC, PARTITIONS);
                 for (double gb : new TreeSet<>(sizes)) {
                     measureAt((long) (gb * 1e9));
+                }
+                if (tiered && amqpPort != 0) {
+                    TieredTopicMeasurement.run(server, TOPIC, PARTITIONS, records);
                 }
             } finally {
                 server.process().destroyForcibly().waitFor();

@@ -91,6 +91,11 @@ public interface RaftGroup {
     /// Returns the store for the payloads of applied commands.
     PayloadStore payloads();
 
+    /// Returns the address below which every payload belongs to an applied command. Apply thread only.
+    default long completePayloadsEnd() {
+        return 0;
+    }
+
     /// Whether this replica is the leader or has recently reached it. In contrast, [#status]
     /// reports the last leader until there is a new one. One volatile read; may be slightly stale.
     default boolean hasLiveLeader() {

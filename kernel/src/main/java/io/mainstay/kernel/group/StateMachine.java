@@ -132,6 +132,11 @@ public interface StateMachine<C, R> {
     /// once per snapshot, some time after it.
     default void onSnapshotDurable() {}
 
+    /// Whether the state is the initial one and snapshots omit it, so that releases without this state machine can read them.
+    default boolean isUnused() {
+        return false;
+    }
+
     /// Returns the highest snapshot version that this state machine can read.
     int snapshotVersion();
 

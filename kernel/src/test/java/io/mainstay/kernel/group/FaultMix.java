@@ -108,7 +108,7 @@ public final class FaultMix {
     int snapshotBytes = 20_000;
 
     /// Payload bytes in one entry of a large command.
-    int chunkBytes = LargeCommands.CHUNK_BYTES;
+    public int chunkBytes = LargeCommands.CHUNK_BYTES;
 
     /// The time from which the first node may seal segments, as after an upgrade. The others follow.
     int sealingFromMs = 1_500;

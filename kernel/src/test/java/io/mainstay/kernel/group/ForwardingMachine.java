@@ -104,4 +104,9 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     public long digest() {
         return machine.digest();
     }
+
+    @Override
+    public boolean isUnused() {
+        return machine.isUnused();
+    }
 }

@@ -1,25 +1,18 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.kernel.tier.DeletionHolds;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Threads;
-import io.mainstay.platform.real.Directories;
+import io.mainstay.server.objectstore.ObjectStoreSettings;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -30,11 +23,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Creates backups at configured hours of the day and keeps the newest ones. The file names record
 /// when the last backup was created. So a node that was down at the hour catches up when it starts,
@@ -48,28 +38,44 @@ public final class BackupScheduler implements AutoCloseable {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
-    private static final String PARTIAL_SUFFIX = ".part";
-    private static final int BUFFER_BYTES = 1 << 20;
+    private static final Duration HOLD_RENEWAL = Duration.ofHours(1);
+    private static final Duration HOLD_DURATION = Duration.ofDays(30);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 
-    /// @param directory the backup directory; created if missing
+    /// @param holds protects the remote segments that backups refer to; null without an object store
     /// @param hours the hours of the day at which a backup is due, 0 to 23, in `zone`
     /// @param keep the number of backups to retain, at least 1
-    public record Plan(Path directory, SortedSet<Integer> hours, int keep, ZoneId zone) {
+    public record Plan(
+            BackupTarget target,
+            @Nullable DeletionHolds holds,
+            SortedSet<Integer> hours,
+            int keep,
+            ZoneId zone) {
 
         /// Reads the plan from the settings; empty if scheduled backups are off.
-        public static Optional<Plan> of(SettingValues settings) {
+        public static Optional<Plan> of(
+                SettingValues settings, @Nullable ObjectStore store, String cluster) {
             SortedSet<Integer> hours = new TreeSet<>();
             settings.list("backup.hours").forEach(hour -> hours.add(Integer.valueOf(hour)));
-            return settings.path("backup.folder")
-                    .map(
-                            directory ->
-                                    new Plan(
-                                            directory.toAbsolutePath(),
-                                            hours,
-                                            settings.intValue("backup.keep"),
-                                            ZoneId.systemDefault()));
+            Optional<BackupTarget> target =
+                    store != null && settings.isOn(ObjectStoreSettings.BACKUPS)
+                            ? Optional.of(new ObjectStoreBackups(store, cluster))
+                            : settings.path("backup.folder")
+                                    .map(
+                                            directory ->
+                                                    new DirectoryBackups(
+                                                            directory.toAbsolutePath()));
+            DeletionHolds holds = store == null ? null : new DeletionHolds(store, cluster);
+            return target.map(
+                    place ->
+                            new Plan(
+                                    place,
+                                    holds,
+                                    hours,
+                                    settings.intValue("backup.keep"),
+                                    ZoneId.systemDefault()));
         }
     }
 
@@ -86,6 +92,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final String prefix;
     private volatile String failure = "";
     private Instant nextAttempt = Instant.MIN;
+    private Instant nextHoldRenewal = Instant.MIN;
     private Threads.Handle task = () -> {};
 
     /// @param node the node name, used in the prefix of the file names
@@ -113,23 +120,27 @@ public final class BackupScheduler implements AutoCloseable {
 
     void runIfDue() {
         Instant now = Instant.ofEpochMilli(clock.wallMs());
+        renewHold(now);
         if (now.isBefore(nextAttempt)) {
             return;
         }
         try {
-            Directories.create(plan.directory());
-            List<Path> backups = listBackups();
+
+            List<String> backups = listBackups();
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
-                removePartialFiles();
-                Path file = createBackup(now);
-                LOG.info("Created backup {} ({} bytes)", file, Files.size(file));
+                String name =
+                        prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup";
+                long bytes = plan.target().create(prefix, name, source);
+                LOG.info("Created backup {}/{} ({} bytes)", plan.target(), name, bytes);
                 removeOld();
+                renewHold(now);
             }
+
             failure = "";
         } catch (IOException | RuntimeException e) {
             failure = String.valueOf(e.getMessage());
             nextAttempt = now.plus(RETRY_DELAY);
-            LOG.warn("Scheduled backup to {} failed: {}", plan.directory(), failure);
+            LOG.warn("Scheduled backup to {} failed: {}", plan.target(), failure);
         }
     }
 
@@ -142,78 +153,49 @@ public final class BackupScheduler implements AutoCloseable {
         return hour.toInstant();
     }
 
-    private Path createBackup(Instant now) throws IOException {
-        Path partial =
-                Files.createTempFile(
-                        plan.directory(),
-                        prefix,
-                        PARTIAL_SUFFIX,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-        try {
-            try (FileChannel file = FileChannel.open(partial, Set.of(StandardOpenOption.WRITE));
-                    OutputStream to =
-                            new BufferedOutputStream(
-                                    Channels.newOutputStream(file), BUFFER_BYTES)) {
-                source.write(to);
-                to.flush();
-                file.force(true);
-            }
-            try (InputStream written =
-                    new BufferedInputStream(Files.newInputStream(partial), BUFFER_BYTES)) {
-                BackupRestorer.verify(written, partial.toString());
-            }
-            Path target =
-                    plan.directory()
-                            .resolve(
-                                    prefix
-                                            + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC))
-                                            + ".backup");
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-            // The rename must be durable before older backups are deleted.
-            Directories.syncParent(target);
-            return target;
-        } finally {
-            Files.deleteIfExists(partial);
+    /// Keeps the remote segments that were in use when the oldest backup was created.
+    private void renewHold(Instant now) {
+        DeletionHolds holds = plan.holds();
+        if (holds == null || now.isBefore(nextHoldRenewal)) {
+            return;
         }
-    }
-
-    /// Deletes the incomplete backups that a killed process of this node left behind.
-    private void removePartialFiles() throws IOException {
-        // Another node's name can start with this one's, so match the whole file name.
-        Pattern name =
-                Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
-        try (Stream<Path> files = Files.list(plan.directory())) {
-            for (Path file : files.toList()) {
-                if (name.matcher(file.getFileName().toString()).matches()) {
-                    Files.deleteIfExists(file);
-                }
+        try {
+            List<String> backups = listBackups();
+            if (!backups.isEmpty()) {
+                holds.place(
+                        prefix + "backups",
+                        createdAt(backups.getFirst()).minus(MAX_CLOCK_SKEW).toEpochMilli(),
+                        now.plus(HOLD_DURATION).toEpochMilli());
+                nextHoldRenewal = now.plus(HOLD_RENEWAL);
             }
+        } catch (IOException e) {
+            nextHoldRenewal = now.plus(RETRY_DELAY);
+            LOG.warn(
+                    "Cannot protect the remote segments of backups from deletion: {}",
+                    e.getMessage());
         }
     }
 
     private void removeOld() throws IOException {
-        List<Path> backups = listBackups();
-        for (Path old : backups.subList(0, Math.max(0, backups.size() - plan.keep()))) {
-            Files.deleteIfExists(old);
+        List<String> backups = listBackups();
+        for (String old : backups.subList(0, Math.max(0, backups.size() - plan.keep()))) {
+            plan.target().delete(old);
         }
     }
 
     /// Lists this node's backups, oldest first. Ignores other files in the directory.
-    private List<Path> listBackups() throws IOException {
-        try (Stream<Path> files = Files.list(plan.directory())) {
-            return files.filter(file -> parseTime(file).isPresent())
-                    .sorted(Comparator.comparing(BackupScheduler.this::createdAt))
-                    .toList();
-        }
+    private List<String> listBackups() throws IOException {
+        return plan.target().names().stream()
+                .filter(name -> parseTime(prefix, name).isPresent())
+                .sorted(Comparator.comparing(this::createdAt))
+                .toList();
     }
 
-    private Instant createdAt(Path file) {
-        return parseTime(file).orElseThrow();
+    private Instant createdAt(String name) {
+        return parseTime(prefix, name).orElseThrow();
     }
 
-    private Optional<Instant> parseTime(Path file) {
-        String name = file.getFileName().toString();
+    static Optional<Instant> parseTime(String prefix, String name) {
         if (!name.startsWith(prefix) || !name.endsWith(".backup")) {
             return Optional.empty();
         }

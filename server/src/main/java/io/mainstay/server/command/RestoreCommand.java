@@ -6,9 +6,12 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.server.backup.BackupRestorer;
+import io.mainstay.server.backup.ObjectStoreBackups;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.RestoreVerifier;
+import io.mainstay.server.objectstore.ObjectStoreSettings;
+import io.mainstay.server.objectstore.S3ObjectStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,12 @@ public final class RestoreCommand implements Callable<Integer> {
     private boolean check;
 
     @Option(
+            names = "--from-object-store",
+            description =
+                    "Reads the backup from the configured object store; FILE is its key, CLUSTER/backups/NAME.")
+    private boolean fromObjectStore;
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
@@ -74,8 +83,11 @@ public final class RestoreCommand implements Callable<Integer> {
         // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         String name = file.toString();
-        try (InputStream backup =
-                new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+        try (S3ObjectStore store = fromObjectStore ? openObjectStore() : null;
+                InputStream backup =
+                        store == null
+                                ? new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)
+                                : ObjectStoreBackups.open(store, name)) {
             if (check) {
                 BackupHeader header = BackupRestorer.verify(backup, name);
                 print(fields(header), "%s is complete: %s".formatted(name, describe(header)));
@@ -90,6 +102,14 @@ public final class RestoreCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private S3ObjectStore openObjectStore() throws IOException {
+        return ObjectStoreSettings.open(options.load().values())
+                .orElseThrow(
+                        () ->
+                                new IOException(
+                                        "--from-object-store requires the setting object-store.endpoint"));
     }
 
     private void verifyAndReport(NodeConfig config, BackupHeader header) {

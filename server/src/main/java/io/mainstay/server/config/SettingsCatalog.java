@@ -13,6 +13,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.transport.ShardLayout;
 import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.server.modules.ServerModules;
+import io.mainstay.server.objectstore.ObjectStoreSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -351,6 +352,7 @@ public final class SettingsCatalog {
                         1,
                         10_000,
                         "Number of scheduled backups to retain; older backups of this node are deleted."));
+        to.addAll(ObjectStoreSettings.ALL);
     }
 
     private static void addTelemetrySettings(List<Setting> to) {

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 /// @param clocks a message that names the skewed clocks; empty if there are none
 /// @param backupFailure the reason why the last scheduled backup failed, see
 ///     [io.mainstay.server.backup.BackupScheduler#failure]
+/// @param tierProblem see [io.mainstay.kernel.tier.TieredStorage#problem]
 /// @param ready whether the node serves clients
 /// @param notes notices that deserve attention even on a healthy node, without final periods
 /// @param certificateExpiry the expiry of the certificate presented to clients; `null` without TLS
@@ -49,6 +50,7 @@ public record NodeHealth(
         boolean callsPaused,
         Supplier<String> clocks,
         Supplier<String> backupFailure,
+        Supplier<String> tierProblem,
         BooleanSupplier ready,
         Supplier<List<String>> notes,
         @Nullable Instant certificateExpiry,
@@ -66,6 +68,7 @@ public record NodeHealth(
                     "data-lost",
                     "clocks-differ",
                     "backup-failed",
+                    "object-store-failed",
                     "link-certificate-ends");
 
     /// The codes of the problems that only the affected node can detect.
@@ -141,6 +144,7 @@ public record NodeHealth(
         checkCertificate(problems);
         checkPeerCertificate(problems);
         checkBackups(problems);
+        checkObjectStore(problems);
         return problems;
     }
 
@@ -352,7 +356,7 @@ public record NodeHealth(
                     new ProblemJson(
                             "backup-failed",
                             "The scheduled backup failed: " + failure,
-                            "It is retried every ten minutes. Check that the directory in 'backup.folder' is writable by the node and has enough free space."));
+                            "It is retried every ten minutes. Check that the directory in 'backup.folder', or the object store, is writable by the node and has enough free space."));
         }
     }
 
@@ -368,6 +372,17 @@ public record NodeHealth(
                             "This node's peer certificate expires on %s and could not be renewed; after that, the other nodes will reject this node"
                                     .formatted(expiry),
                             "Search the log for 'Cannot renew'. Renewal is retried every second, so fix the cause: usually a wrong clock or a read-only data directory."));
+        }
+    }
+
+    private void checkObjectStore(List<ProblemJson> problems) {
+        String problem = tierProblem.get();
+        if (!problem.isEmpty()) {
+            problems.add(
+                    new ProblemJson(
+                            "object-store-failed",
+                            "Tiered storage is impaired: " + problem,
+                            "Check the object store and this node's 'object-store' settings. Meanwhile new data stays on the local disk, and reads of evicted data wait."));
         }
     }
 }

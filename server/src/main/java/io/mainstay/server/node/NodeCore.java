@@ -39,11 +39,13 @@ import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.objectstore.NodeTiering;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,6 +195,10 @@ public record NodeCore(
                                 : Optional.empty());
         boolean isNew =
                 RaftGroups.hasBootstrapped(platform) == null && effectiveConfig.joinInfo() == null;
+        parts.add(
+                new NodeTiering(
+                        config.values(), platform, () -> placement.placement().level(), services));
+        TieredStorage tiers = services.get(TieredStorage.class);
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
                 new DomainContext(
@@ -207,10 +213,12 @@ public record NodeCore(
                         platform,
                         journal,
                         group ->
-                                machines(
+                                tiers.withCatalog(
                                         group,
-                                        List.of(placement, cluster.machine(), dataGroups),
-                                        domains),
+                                        machines(
+                                                group,
+                                                List.of(placement, cluster.machine(), dataGroups),
+                                                domains)),
                         movedState(domains),
                         cluster.link());
         opened.set(groups);
@@ -308,6 +316,7 @@ public record NodeCore(
         services.register(ServiceRuntime.class, runtime);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);
+        services.get(TieredStorage.class).start(runtime);
         services.register(CommitGate.class, new CommitGate());
         for (Domain domain : domains) {
             progress.step("starting " + domain.name());

@@ -33,10 +33,12 @@ import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.backup.BackupScheduler;
 import io.mainstay.server.backup.NodeBackupWriter;
@@ -64,6 +66,7 @@ import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.objectstore.NodeTiering;
 import io.mainstay.server.trace.NodeTracing;
 import io.mainstay.server.traffic.ClusterTrafficCollector;
 import io.vertx.core.Vertx;
@@ -114,6 +117,7 @@ public final class ServerNode implements StartedNode {
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
             core.startPlacement();
+            services.get(NodeTiering.class).startUploads(core.groups().clusterId());
             AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
             UserWarningFile.watch(
@@ -174,6 +178,7 @@ public final class ServerNode implements StartedNode {
         SegmentMonitor.register(
                 core.groups().segments()::stats, metrics, core.services().get(HealthChecks.class));
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
+        core.services().get(TieredStorage.class).registerMetrics(metrics);
         if (tracing != null) {
             metrics.registerTracing(tracing);
         }
@@ -396,7 +401,11 @@ public final class ServerNode implements StartedNode {
     /// reason.
     private Supplier<String> startBackupScheduler(
             NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
-        Optional<BackupScheduler.Plan> plan = BackupScheduler.Plan.of(config.values());
+        Optional<BackupScheduler.Plan> plan =
+                BackupScheduler.Plan.of(
+                        config.values(),
+                        core.services().find(ObjectStore.class).orElse(null),
+                        core.groups().clusterId());
         if (plan.isEmpty()) {
             return () -> "";
         }
@@ -437,6 +446,7 @@ public final class ServerNode implements StartedNode {
                 config.values().isOn("transactions.pause-outgoing-calls"),
                 clockSkew,
                 backupFailure,
+                core.services().get(TieredStorage.class)::problem,
                 core::isReady,
                 sampler::notes,
                 tls == null ? null : TlsFileValidator.certificateExpiry(tls).orElse(null),

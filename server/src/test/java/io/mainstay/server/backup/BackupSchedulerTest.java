@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.kernel.tier.DeletionHolds;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.sim.SimObjectStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,10 +16,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -30,6 +34,16 @@ class BackupSchedulerTest {
     private boolean truncated;
 
     private BackupScheduler schedule(int keep, Integer... hours) {
+        return scheduler(
+                new BackupScheduler.Plan(
+                        new DirectoryBackups(directory),
+                        null,
+                        new TreeSet<>(List.of(hours)),
+                        keep,
+                        ZoneOffset.UTC));
+    }
+
+    private BackupScheduler scheduler(BackupScheduler.Plan plan) {
         Clock clock =
                 new Clock() {
                     @Override
@@ -42,12 +56,8 @@ class BackupSchedulerTest {
                         return 0;
                     }
                 };
-        return new BackupScheduler(
-                new BackupScheduler.Plan(
-                        directory, new TreeSet<>(List.of(hours)), keep, ZoneOffset.UTC),
-                "node/1",
-                this::write,
-                clock);
+
+        return new BackupScheduler(plan, "node/1", this::write, clock);
     }
 
     private void write(OutputStream to) throws IOException {
@@ -134,5 +144,31 @@ class BackupSchedulerTest {
         assertThat(files())
                 .containsExactly(
                         "mainstay-node_1-2-345.part", "mainstay-node_1-20260301T102030Z.backup");
+    }
+
+    @Test
+    void backupsInTheObjectStoreAreRotatedAndHoldRemoteSegments() throws IOException {
+        SimObjectStore store = new SimObjectStore(new SplittableRandom(1));
+        DeletionHolds holds = new DeletionHolds(store, "c");
+        BackupScheduler scheduler =
+                scheduler(
+                        new BackupScheduler.Plan(
+                                new ObjectStoreBackups(store, "c"),
+                                holds,
+                                new TreeSet<>(List.of(3)),
+                                2,
+                                ZoneOffset.UTC));
+        for (int day = 0; day < 5; day++) {
+            now = now.plus(Duration.ofDays(1));
+            truncated = day == 1;
+            scheduler.runIfDue();
+            assertThat(scheduler.failure().isEmpty()).isEqualTo(!truncated);
+        }
+        assertThat(store.keys("c/backups/")).hasSize(2);
+        assertThat(store.keys("c/backup-parts/")).hasSize(2);
+        assertThat(holds.heldSinceMs(now.toEpochMilli()))
+                .isBetween(
+                        now.minus(Duration.ofDays(3)).toEpochMilli(),
+                        now.minus(Duration.ofDays(1)).toEpochMilli());
     }
 }

@@ -21,6 +21,10 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.tier.OwnerId;
+import io.mainstay.kernel.tier.RemoteSegment;
+import io.mainstay.kernel.tier.TierCommand;
+import io.mainstay.kernel.tier.TierMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -89,6 +93,20 @@ final class MachineCatalog {
                                             new DataGroupCommand.Adopt(1, 0, List.of(1, 2, 3), 2),
                                             new DataGroupCommand.Assign(1, 1, List.of(1, 2, 4), 4),
                                             new DataGroupCommand.Create(3, 1, List.of(4), 4))),
+                    GoldenMachine.of(
+                                    TierMachine::new,
+                                    TierCommand.class,
+                                    TierCommand::encode,
+                                    _ -> TierCommand.LEVEL)
+                            .withExamples(
+                                    List.of(
+                                            new TierCommand.Reserve("c/1"),
+                                            new TierCommand.Reserve("c/2"),
+                                            new TierCommand.Add(
+                                                    new OwnerId(5, 7),
+                                                    new RemoteSegment(
+                                                            "c/2", 10, 90, 2, 100, -3, 1_000)),
+                                            new TierCommand.Evict(new OwnerId(5, 7), 90))),
                     GoldenMachine.of(
                                     AccessMachine::new,
                                     AccessCommand.class,

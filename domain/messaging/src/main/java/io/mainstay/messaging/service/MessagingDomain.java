@@ -23,6 +23,7 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
@@ -180,6 +181,7 @@ public final class MessagingDomain implements Domain {
         }
         NodeServices services = context.services();
         services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);
+        services.find(TieredStorage.class).ifPresent(service::useTiers);
         // The topics domain starts after messaging, so look it up lazily.
         messaging
                 .topics()

@@ -20,6 +20,9 @@ public sealed interface ReadOutcome {
     /// This node does not lead the partition.
     record NotLeader() implements ReadOutcome {}
 
+    /// The records are in the object store, which cannot be read now; retry later.
+    record Unavailable(String message) implements ReadOutcome {}
+
     /// The records cannot be read from disk.
     ///
     /// @param message a human-readable description with the location

@@ -8,7 +8,7 @@ import java.util.List;
 /// The settings of a topic: the keys of Kafka 4.4, with its types and defaults.
 ///
 /// The ranges are also Kafka's, except where release 0.2.0 accepted further values. Keys for
-/// Kafka's segment files, tiered storage and replica moves are stored and reported because tools
+/// Kafka's segment files and replica moves are stored and reported because tools
 /// set them. They have no effect that a client can see.
 public enum TopicSetting {
     CLEANUP_POLICY(
@@ -121,7 +121,7 @@ public enum TopicSetting {
             "remote.storage.enable",
             AllowedValues.SWITCH,
             "false",
-            "Must be false: there is no tiered storage."),
+            "Whether records are uploaded to the object store."),
     FILE_DELETE_DELAY_MS("file.delete.delay.ms", AllowedValues.longs(0), "60000"),
     FLUSH_MESSAGES("flush.messages", AllowedValues.longs(1), "9223372036854775807"),
     FLUSH_MS("flush.ms", AllowedValues.longs(0), "9223372036854775807"),
@@ -133,11 +133,23 @@ public enum TopicSetting {
     LEADER_THROTTLED_REPLICAS("leader.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
     FOLLOWER_THROTTLED_REPLICAS(
             "follower.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
-    LOCAL_RETENTION_BYTES("local.retention.bytes", AllowedValues.longs(-2), "-2"),
-    LOCAL_RETENTION_MS("local.retention.ms", AllowedValues.longs(-2), "-2"),
+    LOCAL_RETENTION_BYTES(
+            "local.retention.bytes",
+            AllowedValues.longs(-2),
+            "-2",
+            "Uploaded bytes of a partition that also stay on local disks; -2: all."),
+    LOCAL_RETENTION_MS(
+            "local.retention.ms",
+            AllowedValues.longs(-2),
+            "-2",
+            "Time for which uploaded records also stay on local disks; -2: until retention removes them."),
     REMOTE_COPY_LAG_BYTES("remote.copy.lag.bytes", AllowedValues.longs(-1), "-1"),
     REMOTE_COPY_LAG_MS("remote.copy.lag.ms", AllowedValues.longs(-1), "0"),
-    REMOTE_LOG_COPY_DISABLE("remote.log.copy.disable", AllowedValues.SWITCH, "false"),
+    REMOTE_LOG_COPY_DISABLE(
+            "remote.log.copy.disable",
+            AllowedValues.SWITCH,
+            "false",
+            "Whether uploads are paused; uploaded records stay readable."),
     REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", AllowedValues.SWITCH, "false");
 
     /// The type of a value.

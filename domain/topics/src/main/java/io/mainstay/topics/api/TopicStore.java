@@ -127,6 +127,13 @@ public interface TopicStore {
     /// leader.
     CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(TopicView topic, int partition);
 
+    /// Returns the boundaries between the storage tiers of a partition that this node leads.
+    CompletableFuture<TierOffsets> tierOffsets(TopicView topic, int partition);
+
+    /// @param localStart the first offset that is not evicted
+    /// @param uploadedEnd the first offset that is not in the object store; -1 if none is there
+    record TierOffsets(long localStart, long uploadedEnd) {}
+
     /// Returns the max timestamp of the batch that was just appended at an offset; -1 if it was
     /// already deleted.
     long batchTimestamp(TopicView topic, int partition, long offset);

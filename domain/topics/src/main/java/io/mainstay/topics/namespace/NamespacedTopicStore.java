@@ -212,6 +212,11 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
+    public CompletableFuture<TierOffsets> tierOffsets(TopicView topic, int partition) {
+        return cluster.tierOffsets(topic, partition);
+    }
+
+    @Override
     public long batchTimestamp(TopicView topic, int partition, long offset) {
         return cluster.batchTimestamp(topic, partition, offset);
     }

@@ -189,9 +189,6 @@ public final class TopicRules {
         if (canonical.equals(setting.defaultValue())) {
             return null;
         }
-        if (setting == TopicSetting.REMOTE_STORAGE_ENABLE) {
-            return invalidSetting(key + " cannot be true: tiered storage is not supported");
-        }
         if (setting == TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES
                 && Long.parseLong(canonical) > BatchRules.MAX_DECOMPRESSED_RECORD_BYTES) {
             return invalidSetting(

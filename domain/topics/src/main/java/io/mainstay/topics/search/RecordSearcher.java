@@ -114,6 +114,7 @@ public final class RecordSearcher {
                                     .formatted(offsets.start(), offsets.end()));
             case ReadOutcome.NoPartition() -> complete("The partition does not exist");
             case ReadOutcome.NotLeader() -> complete("The partition has no reachable leader");
+            case ReadOutcome.Unavailable(String message) -> complete(message);
             case ReadOutcome.Corrupt(String message) -> complete(message);
         }
     }

@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicSetting;
@@ -86,7 +87,9 @@ final class CompactionScheduler {
                                 view.aborted(),
                                 nowMs,
                                 topic.number(TopicSetting.DELETE_RETENTION_MS));
-                boolean done = new CompactionPass(view, new RaftStorage(group), filter).run(limit);
+                boolean done =
+                        new CompactionPass(view, new RaftStorage(group, view.id()), filter)
+                                .run(limit);
                 LOG.debug(
                         "Topic '{}': compaction of partition {} {}",
                         topic.name(),
@@ -143,13 +146,16 @@ final class CompactionScheduler {
 
         private final PartitionRaftGroup group;
 
-        RaftStorage(PartitionRaftGroup group) {
+        private final PayloadStore payloads;
+
+        RaftStorage(PartitionRaftGroup group, long partition) {
+            this.payloads = group.payloads(partition);
             this.group = group;
         }
 
         @Override
         public ByteBuffer read(BatchLocation location) throws IOException {
-            return group.group().payloads().read(location.address(), location.bytes());
+            return payloads.read(location.address(), location.bytes());
         }
 
         @Override

@@ -110,7 +110,8 @@ final class DeadLetterWriter {
         return switch (outcome) {
             case ReadOutcome.Found(var _, StoredRecords records, var _) ->
                     append(origin, to, dead, records);
-            case ReadOutcome.NotLeader _ -> CompletableFuture.completedFuture(0);
+            case ReadOutcome.NotLeader _, ReadOutcome.Unavailable _ ->
+                    CompletableFuture.completedFuture(0);
             // The original is unreadable, but a dead letter with its location is still useful.
             case ReadOutcome.OutOfRange _, ReadOutcome.NoPartition _, ReadOutcome.Corrupt _ ->
                     append(origin, to, dead, StoredRecords.NONE);

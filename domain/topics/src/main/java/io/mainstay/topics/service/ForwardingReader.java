@@ -181,7 +181,7 @@ record ForwardingReader(
                 case ReadOutcome.OutOfRange(var offsets) -> new RecordsResponse.OutOfRange(offsets);
                 case ReadOutcome.NoPartition() -> new RecordsResponse.Deleted();
                 case ReadOutcome.Corrupt(String message) -> new RecordsResponse.Unreadable(message);
-                case ReadOutcome.NotLeader() -> null;
+                case ReadOutcome.NotLeader _, ReadOutcome.Unavailable _ -> null;
             };
         } catch (UncheckedIOException deletedMeanwhile) {
             return null;

@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.Replica;
@@ -231,5 +232,10 @@ final class PartitionRaftGroup implements AutoCloseable {
         public AppendOutcome unknown(String message) {
             return new Unknown(message);
         }
+    }
+
+    /// Returns the store of a partition's batches, local or remote.
+    PayloadStore payloads(long partition) {
+        return machine().tier().payloads(partition, group());
     }
 }

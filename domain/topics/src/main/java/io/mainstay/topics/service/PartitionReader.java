@@ -1,6 +1,8 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.tier.PayloadTier;
+import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
@@ -50,16 +52,63 @@ final class PartitionReader {
     private void readAsync(
             PartitionRaftGroup group,
             PartitionView view,
+            long offset,
             Consumer<Exception> failed,
             Consumer<ReadOutcome> done,
             DiskRead diskRead) {
+        Runnable read = () -> done.accept(readWithRetry(group, view, failed, diskRead));
+        PayloadTier tier = group.machine().tier();
         workers.get(group.group().id() % workers.size())
-                .submit(() -> done.accept(readWithRetry(group, view, failed, diskRead)));
+                .submit(
+                        () -> {
+                            if (mayBeEvicted(view, offset, tier.localFrom(view.id()))) {
+                                tier.executeRemoteRead(read);
+                            } else {
+                                read.run();
+                            }
+                        });
+    }
+
+    /// May read the index from disk. Addresses grow with offsets, except in the compacted prefix.
+    private static boolean mayBeEvicted(PartitionView view, long offset, long localFrom) {
+        try {
+            return localFrom > 0
+                    && (offset < view.compaction().end() || isStoredBelow(view, offset, localFrom));
+        } catch (RuntimeException e) { // The read fails in the same way, and reports it.
+            return false;
+        }
     }
 
     static PartitionOffsets offsetsOf(PartitionView view, int leaderEpoch) {
         return new PartitionOffsets(
                 view.start(), view.end(), view.stableEnd(), leaderEpoch, view.bytes());
+    }
+
+    /// May read the index from disk.
+    static TopicStore.TierOffsets tierOffsetsOf(PartitionView view, PayloadTier tier) {
+        long uploadedEnd = firstOffsetFrom(view, tier.uploadedEnd(view.id()));
+        return new TopicStore.TierOffsets(
+                firstOffsetFrom(view, tier.localFrom(view.id())),
+                uploadedEnd > view.start() ? uploadedEnd : -1);
+    }
+
+    private static long firstOffsetFrom(PartitionView view, long address) {
+        long low = view.start();
+        long high = address == 0 ? low : view.end();
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (isStoredBelow(view, middle, address)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private static boolean isStoredBelow(PartitionView view, long offset, long address) {
+        return view.batches(offset, view.end(), 1).stream()
+                .anyMatch(batch -> batch.address() < address);
     }
 
     /// See [TopicStore#read].
@@ -84,7 +133,7 @@ final class PartitionReader {
             done.accept(new Found(offsets, StoredRecords.NONE, List.of()));
             return;
         }
-        PayloadStore payloads = group.group().payloads();
+        PayloadStore payloads = group.payloads(view.id());
         if (view.isIndexedInHeap(offset)) {
             List<BatchLocation> locations = splitAtLargeBatch(view.batches(offset, end, maxBytes));
             List<ByteBuffer> cached = cachedPrefix(payloads, locations);
@@ -97,6 +146,7 @@ final class PartitionReader {
         readAsync(
                 group,
                 view,
+                offset,
                 cause -> failures.onFailure(read.topic(), read.partition(), cause),
                 done,
                 snapshot -> {
@@ -133,6 +183,9 @@ final class PartitionReader {
                 PartitionView current = group.machine().partition(view.id());
                 if (current == null) {
                     return new NoPartition();
+                }
+                if (e instanceof RemoteReadException) {
+                    return new ReadOutcome.Unavailable(String.valueOf(e.getMessage()));
                 }
                 if (current.start() != snapshot.start()) {
                     return new OutOfRange(offsetsOf(current, group.leaderEpoch()));

@@ -11,6 +11,7 @@ import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.ReplicationStatus;
@@ -27,6 +28,7 @@ import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.rules.TopicRules;
+import io.mainstay.topics.rules.TopicTierRules;
 import io.mainstay.topics.state.TopicsMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
 /// read. Thread-safe.
@@ -62,6 +66,8 @@ final class TopicChangeService {
     private final AssignedGroupProvisioner assignedGroups;
     private final PreferredLeaderElector elector;
     private final CommandWriter<TopicChangeOutcome> changes;
+    private volatile Supplier<Optional<String>> tierUnavailable =
+            () -> Optional.of("the node is starting");
 
     TopicChangeService(
             Platform platform,
@@ -106,10 +112,26 @@ final class TopicChangeService {
 
     private @Nullable TopicChangeOutcome validate(TopicChange change) {
         TopicChangeOutcome internal = validateInternalTopic(change);
-        return internal != null
-                ? internal
-                : TopicRules.validate(
-                        change, topics.view().topic(change.name()), isLegacyCluster());
+        TopicView current = topics.view().topic(change.name());
+        TopicChangeOutcome rejected =
+                internal != null
+                        ? internal
+                        : TopicRules.validate(change, current, isLegacyCluster());
+        return rejected != null
+                ? rejected
+                : TopicTierRules.validate(
+                        TopicRules.canonical(change),
+                        current,
+                        isInternal(change)
+                                ? Optional.of("the topic is internal")
+                                : tierUnavailable.get());
+    }
+
+    void useTiers(TieredStorage tiers) {
+        tierUnavailable = tiers::unavailableReason;
+        tiers.setPolicies(
+                MachineId.LOGS,
+                partition -> TopicTierRules.policyOf(topics.view().topicOf(partition)));
     }
 
     /// The partitions of the internal topics map groups and transactional ids to their state.

@@ -7,6 +7,8 @@ import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.PayloadTier;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
@@ -392,11 +394,29 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                 : timestampSearch(group, topic.partitionId(partition)).highest();
     }
 
+    @Override
+    public CompletableFuture<TierOffsets> tierOffsets(TopicView topic, int partition) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        return group == null || view == null
+                ? CompletableFuture.failedFuture(
+                        new IOException("This node is not the leader of the partition"))
+                : CompletableFuture.supplyAsync(
+                        () -> PartitionReader.tierOffsetsOf(view, group.machine().tier()),
+                        codecs::submit);
+    }
+
+    void useTiers(TieredStorage tiers) {
+        changes.useTiers(tiers);
+    }
+
     private TimestampSearch timestampSearch(PartitionRaftGroup group, long partition) {
+        PayloadTier tier = group.machine().tier();
         return new TimestampSearch(
                 () -> group.machine().partition(partition),
-                group.group().payloads(),
-                codecs::submit,
+                group.payloads(partition),
+                tier.localFrom(partition) > 0 ? tier::executeRemoteRead : codecs::submit,
                 platform.clock());
     }
 

@@ -19,6 +19,7 @@ import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.NamespaceLimits;
@@ -155,6 +156,7 @@ public final class TopicsDomain implements Domain {
                                         .ensureGroupOn(factor, nodes),
                         elector);
         service = topicStore;
+        context.services().find(TieredStorage.class).ifPresent(topicStore::useTiers);
         if (!topicStore.start(STARTUP_TIMEOUT)) {
             throw new IOException(
                     "Topic partitions were not ready within "

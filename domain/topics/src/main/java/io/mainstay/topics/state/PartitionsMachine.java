@@ -5,6 +5,8 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.tier.PayloadTier;
+import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +42,8 @@ import java.util.zip.CRC32C;
 /// The state machine for the partitions of one raft group. Record batches stay in the journal (the
 /// raft log on disk) and are read back through the group's payload store. Each partition has an
 /// index from offsets to payload addresses, which are byte positions within the group's entries.
-public final class PartitionsMachine implements StateMachine<PartitionCommand, AppendOutcome> {
+public final class PartitionsMachine
+        implements StateMachine<PartitionCommand, AppendOutcome>, TieredMachine {
 
     /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.
     private static final long CACHED_TAIL_BYTES = 1 << 20;
@@ -53,6 +57,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     private final TreeSet<Long> changed = new TreeSet<>();
     private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
     private volatile @Nullable LongConsumer listener;
+    private PayloadTier tier = PayloadTier.NONE;
 
     /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {
@@ -119,7 +124,10 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     public long payloadsNeededFrom() {
         long lowest = Long.MAX_VALUE;
         for (PartitionState partition : partitions.values()) {
-            lowest = Math.min(lowest, partition.lowestAddress());
+            lowest =
+                    Math.min(
+                            lowest,
+                            Math.max(partition.lowestAddress(), tier.localFrom(partition.id)));
         }
         return lowest;
     }
@@ -136,8 +144,8 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     public void forEachPayload(long from, long to, PayloadSink sink) {
         partitions.forEach(
                 (id, partition) -> {
-                    sink.setStorageClass(storageClasses.applyAsLong(id));
-                    partition.forEachPayload(from, to, sink);
+                    sink.setStorageClass(tier.storageClass(id, storageClasses.applyAsLong(id)));
+                    tier.forEachLocalPayload(this, id, from, to, sink);
                 });
     }
 
@@ -145,7 +153,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     public long livePayloadBytes() {
         long bytes = 0;
         for (PartitionState partition : partitions.values()) {
-            bytes += partition.payloadBytes();
+            bytes += Math.max(0, partition.payloadBytes() - tier.evictedBytes(partition.id));
         }
         return bytes;
     }
@@ -284,5 +292,34 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
         CRC32C crc = new CRC32C();
         write(bytes -> crc.update(bytes.duplicate()), false);
         return crc.getValue();
+    }
+
+    /// Any thread.
+    public PayloadTier tier() {
+        return tier;
+    }
+
+    @Override
+    public void setTier(PayloadTier remoteTier) {
+        tier = remoteTier;
+    }
+
+    @Override
+    public Collection<Long> owners() {
+        return partitions.keySet();
+    }
+
+    @Override
+    public long lowestAddressOf(long owner) {
+        PartitionState partition = partitions.get(owner);
+        return partition == null ? Long.MAX_VALUE : partition.lowestAddress();
+    }
+
+    @Override
+    public void forEachPayloadOf(long owner, long from, long to, PayloadSink sink) {
+        PartitionState partition = partitions.get(owner);
+        if (partition != null) {
+            partition.forEachPayload(from, to, sink);
+        }
     }
 }

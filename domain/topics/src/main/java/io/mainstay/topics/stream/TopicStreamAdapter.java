@@ -302,7 +302,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
             case ReadOutcome.OutOfRange _ -> new ReadResult(List.of(), offset, "");
             case ReadOutcome.NoPartition _ ->
                     new ReadResult(List.of(), offset, "the topic was deleted");
-            case ReadOutcome.NotLeader _ -> null;
+            case ReadOutcome.NotLeader _, ReadOutcome.Unavailable _ -> null;
             case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
         };
     }

@@ -138,8 +138,7 @@ class TopicRulesTest {
     @Test
     void settingThatCannotTakeEffectIsRejectedByName() {
         assertThat(rejection(Map.of("remote.storage.enable", "False"), false)).isEmpty();
-        assertThat(rejection(Map.of("remote.storage.enable", "True"), false))
-                .contains("remote.storage.enable");
+
         assertThat(rejection(Map.of("max.decompressed.message.bytes", "100000000"), false))
                 .contains("max.decompressed.message.bytes");
         assertThat(

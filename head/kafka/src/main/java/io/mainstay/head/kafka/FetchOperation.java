@@ -246,7 +246,7 @@ final class FetchOperation {
                                             call.version(), FIRST_VERSION_WITH_IDS)
                                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
             case NotLeader _ -> fail(data, Errors.NOT_LEADER_OR_FOLLOWER);
-            case Corrupt _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
+            case Corrupt _, ReadOutcome.Unavailable _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
         }
         PartitionResult result = new PartitionResult(data, validPosition);
         results.put(partition, result);

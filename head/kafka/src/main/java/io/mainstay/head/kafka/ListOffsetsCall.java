@@ -107,17 +107,24 @@ record ListOffsetsCall(TopicStore logs) {
         long time = partition.timestamp();
         if (time == LATEST) {
             set(call, new TimedOffset(end, -1, position.leaderEpoch()), result);
-        } else if (time == EARLIEST || time == EARLIEST_LOCAL) {
+        } else if (time == EARLIEST) {
             long start = position.start();
             set(call, new TimedOffset(start, -1, logs.epochAt(topic, index, start)), result);
-        } else if (time >= 0 || time == MAX_TIMESTAMP) {
+        } else if (time >= 0 || FIRST_VERSIONS.containsKey(time)) {
+            boolean byTime = time >= 0 || time == MAX_TIMESTAMP;
             CompletableFuture<Optional<TimedOffset>> search =
                     time >= 0
                             ? logs.offsetForTime(topic, index, time)
-                            : logs.offsetOfMaxTimestamp(topic, index);
+                            : byTime
+                                    ? logs.offsetOfMaxTimestamp(topic, index)
+                                    : tierBoundary(topic, index, time);
             return search.thenAccept(
                             found ->
-                                    found.filter(record -> !committedOnly || record.offset() < end)
+                                    found.filter(
+                                                    record ->
+                                                            !byTime
+                                                                    || !committedOnly
+                                                                    || record.offset() < end)
                                             .ifPresent(record -> set(call, record, result)))
                     .exceptionally(
                             failure -> {
@@ -125,8 +132,27 @@ record ListOffsetsCall(TopicStore logs) {
                                 return null;
                             });
         }
-        // There is no tiered storage, so the other special timestamps find nothing.
+
         return DONE;
+    }
+
+    private CompletableFuture<Optional<TimedOffset>> tierBoundary(
+            TopicView topic, int partition, long time) {
+        return logs.tierOffsets(topic, partition)
+                .thenApply(
+                        tiers -> {
+                            long offset =
+                                    time == EARLIEST_LOCAL
+                                            ? tiers.localStart()
+                                            : tiers.uploadedEnd() - (time == LATEST_TIERED ? 1 : 0);
+                            return offset < 0
+                                    ? Optional.empty()
+                                    : Optional.of(
+                                            new TimedOffset(
+                                                    offset,
+                                                    -1,
+                                                    logs.epochAt(topic, partition, offset)));
+                        });
     }
 
     private Errors errorOf(Throwable failure, TopicView topic, int partition) {

@@ -154,6 +154,9 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     /// Publishes the applied state. After a rebuild the old views remain until the applied offset
     /// has caught up with them, so readers never see the state go back.
     private void publish() {
+        if (!largeCommandReader.isIncomplete()) {
+            group.completePayloadsEnd = entryBytes;
+        }
         if (nextOffset - 1 >= group.publishedOffset) {
             machines.publish(nextOffset - 1);
             group.publishedOffset = nextOffset - 1;

@@ -114,6 +114,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// a while.
     volatile long publishedOffset = -1;
 
+    long completePayloadsEnd;
+
     /// The time of the last fetch by node, only for replicas whose log reaches this replica's
     /// snapshot. Written by the driver.
     final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
@@ -174,6 +176,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public String displayName(int node) {
         return scheduler.outbox().displayName(node);
+    }
+
+    @Override
+    public long completePayloadsEnd() {
+        return completePayloadsEnd;
     }
 
     @Override

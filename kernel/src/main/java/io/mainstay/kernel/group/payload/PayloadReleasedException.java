@@ -7,7 +7,7 @@ public final class PayloadReleasedException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    PayloadReleasedException(String message) {
+    public PayloadReleasedException(String message) {
         super(message);
     }
 }

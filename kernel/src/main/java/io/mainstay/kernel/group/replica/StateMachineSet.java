@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ public final class StateMachineSet {
                     "state machine %s is registered twice in one raft group",
                     machine.id());
         }
-        initialState = serialize(this::snapshot);
+        initialState = serialize(sink -> snapshot(byNumber.values(), sink));
     }
 
     /// Creates a set that reads only the given state machines' part of a group's snapshot and log.
@@ -215,14 +216,13 @@ public final class StateMachineSet {
     /// Streams the snapshot, so that a large state is never buffered in the heap. Each state
     /// machine is serialized twice, because its length precedes its section.
     public void snapshot(StateMachine.SnapshotSink sink) {
-        enabledMachines()
-                .forEach(
-                        machine ->
-                                writeSection(
-                                        machine,
-                                        machine.writtenVersion(),
-                                        machine::snapshot,
-                                        sink));
+        snapshot(enabledMachines(), sink);
+    }
+
+    private void snapshot(Collection<StateMachine<?, ?>> machines, StateMachine.SnapshotSink sink) {
+        machines.forEach(
+                machine ->
+                        writeSection(machine, machine.writtenVersion(), machine::snapshot, sink));
     }
 
     /// Limits snapshots to the state machines that exist at the given format level.
@@ -234,7 +234,7 @@ public final class StateMachineSet {
     private List<StateMachine<?, ?>> enabledMachines() {
         int supported = level.getAsInt();
         return byNumber.values().stream()
-                .filter(machine -> machine.id().since() <= supported)
+                .filter(machine -> machine.id().since() <= supported && !machine.isUnused())
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.bodies;
 
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -42,18 +43,44 @@ public final class MessageLoader {
         readExecutor.accept(work);
     }
 
-    /// Reads a message and appends its chunks, if any. Reader thread only.
+    /// Whether reading a queue's message needs the object store. Any thread.
+    public boolean isRemote(long queue, QueueEntry entry, long[] chunks) {
+        return (chunks.length == 0 ? entry.address() : chunks[0]) < machine.tier().localFrom(queue);
+    }
+
+    /// Like [#executeRead(Runnable)]. Reads of [remote][#isRemote] messages have their own threads.
+    public void executeRead(boolean remote, Runnable work) {
+        if (remote) {
+            machine.tier().executeRemoteRead(work);
+        } else {
+            executeRead(work);
+        }
+    }
+
+    /// Reads a queue's message from either tier. Reader thread only.
+    ///
+    /// @throws io.mainstay.kernel.tier.RemoteReadException if the caller must retry
+    public ByteBuffer load(long queue, QueueEntry entry, long[] chunks) throws IOException {
+        return load(machine.tier().payloads(queue, group), entry, chunks);
+    }
+
+    /// Reads a message that is in no queue, and appends its chunks, if any. Reader thread only.
     ///
     /// @param chunks the result of [#chunksOf]
     public ByteBuffer load(QueueEntry entry, long[] chunks) throws IOException {
-        ByteBuffer first = group.payloads().read(entry.address(), entry.bytes());
+        return load(group.payloads(), entry, chunks);
+    }
+
+    private static ByteBuffer load(PayloadStore payloads, QueueEntry entry, long[] chunks)
+            throws IOException {
+        ByteBuffer first = payloads.read(entry.address(), entry.bytes());
         if (chunks.length == 0) {
             return first;
         }
         ByteBuffer whole = ByteBuffer.allocate(entry.bytes() + entry.bodyBytes());
         whole.put(first.duplicate());
         for (int i = 0; i < chunks.length; i += 2) {
-            whole.put(group.payloads().read(chunks[i], (int) chunks[i + 1]));
+            whole.put(payloads.read(chunks[i], (int) chunks[i + 1]));
         }
         return whole.flip();
     }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
@@ -126,7 +127,11 @@ final class DeadLetterPublisher {
                         rejected == null
                                 ? dispatcher.messageLoader().chunksOf(entry)
                                 : rejected.chunks();
-                dispatcher.messageLoader().executeRead(() -> load(next, entry, chunks));
+                dispatcher
+                        .messageLoader()
+                        .executeRead(
+                                dispatcher.messageLoader().isRemote(queue.view.id(), entry, chunks),
+                                () -> load(next, entry, chunks));
                 return;
             }
             waiting.remove(next);
@@ -137,8 +142,18 @@ final class DeadLetterPublisher {
     /// Reader thread only.
     private void load(PendingDeadLetter next, QueueEntry entry, long[] chunks) {
         try {
-            ByteBuffer bytes = dispatcher.messageLoader().load(entry, chunks);
+            ByteBuffer bytes =
+                    next.rejected == null
+                            ? dispatcher.messageLoader().load(queue.view.id(), entry, chunks)
+                            : dispatcher.messageLoader().load(entry, chunks);
             dispatcher.submit(() -> onLoaded(next, bytes), queue);
+        } catch (RemoteReadException e) {
+            Runnable retry =
+                    () -> {
+                        loading = false;
+                        drain();
+                    };
+            dispatcher.submit(() -> dispatcher.retryLater(retry, queue), queue);
         } catch (IOException | RuntimeException e) {
             LOG.error(
                     "Queue '{}' in vhost '{}': cannot read message {} to dead-letter it; it remains until the queue is purged or deleted: {}",

@@ -1,7 +1,9 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
 import org.slf4j.Logger;
@@ -54,7 +56,16 @@ final class QueuePeek {
         if (requests.isEmpty()) {
             outbox.add(() -> done.accept(List.of()));
         } else {
-            dispatcher.messageLoader().executeRead(() -> read(requests));
+            MessageLoader loader = dispatcher.messageLoader();
+            boolean remote =
+                    requests.stream()
+                            .anyMatch(
+                                    request ->
+                                            loader.isRemote(
+                                                    queue.view.id(),
+                                                    request.message.entry,
+                                                    request.chunks));
+            loader.executeRead(remote, () -> read(requests));
         }
     }
 
@@ -66,9 +77,13 @@ final class QueuePeek {
                 PeekedEntry peeked = item.message;
                 StoredMessage message =
                         new StoredMessage(
-                                dispatcher.messageLoader().load(peeked.entry, item.chunks));
+                                dispatcher
+                                        .messageLoader()
+                                        .load(queue.view.id(), peeked.entry, item.chunks));
                 found.add(
                         new Delivery(peeked.sequence, peeked.redelivered, peeked.returns, message));
+            } catch (RemoteReadException e) { // Later messages would appear to be the next ones.
+                break;
             } catch (IOException | RuntimeException e) {
                 LOG.info(
                         "Queue '{}' in vhost '{}': cannot peek at message {}, which was removed or is unreadable: {}",

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.kernel.tier.RemoteReadException;
+import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
 import org.jspecify.annotations.Nullable;
@@ -115,7 +117,14 @@ final class QueueReadAhead {
                         .filter(sequence -> !unreadable.contains(sequence))
                         .map(this::readRequest)
                         .toList();
-        dispatcher.messageLoader().executeRead(() -> read(requests));
+        MessageLoader loader = dispatcher.messageLoader();
+        boolean remote =
+                requests.stream()
+                        .anyMatch(
+                                request ->
+                                        loader.isRemote(
+                                                queue.view.id(), request.entry, request.chunks));
+        loader.executeRead(remote, () -> read(requests));
     }
 
     private ReadRequest readRequest(long sequence) {
@@ -128,11 +137,22 @@ final class QueueReadAhead {
         Map<Long, ByteBuffer> found = new HashMap<>();
         for (ReadRequest request : requests) {
             try {
-                ByteBuffer message = dispatcher.messageLoader().load(request.entry, request.chunks);
+                ByteBuffer message =
+                        dispatcher
+                                .messageLoader()
+                                .load(queue.view.id(), request.entry, request.chunks);
                 // Copy the message, so that it does not retain the whole batch it was written in.
                 found.put(
                         request.sequence,
                         ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip());
+            } catch (RemoteReadException e) {
+                dispatcher.submit(
+                        () -> {
+                            cacheAll(found);
+                            dispatcher.retryLater(() -> fetching = false, queue);
+                        },
+                        queue);
+                return;
             } catch (IOException | RuntimeException e) {
                 dispatcher.submit(() -> onReadFailed(request.sequence, e), queue);
             }
@@ -140,11 +160,15 @@ final class QueueReadAhead {
         dispatcher.submit(
                 () -> {
                     fetching = false;
-                    if (!closed) {
-                        found.forEach(this::cache);
-                    }
+                    cacheAll(found);
                 },
                 queue);
+    }
+
+    private void cacheAll(Map<Long, ByteBuffer> found) {
+        if (!closed) {
+            found.forEach(this::cache);
+        }
     }
 
     private void cache(long sequence, ByteBuffer message) {

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.state.EntryBlock;
 import io.mainstay.messaging.queue.state.PriorityLevel;
@@ -98,11 +99,12 @@ final class StreamReadAhead {
         int max = batchMessages;
         long maxBytes = queue.readAheadBytes();
         fetching = true;
-        queue.scheduleRead(() -> read(entries, offset, max, maxBytes));
+        queue.scheduleRead(() -> read(entries, offset, max, maxBytes, false));
     }
 
     /// Reader thread only.
-    private void read(EntryBlock entries, long offset, int max, long maxBytes) {
+    private void read(
+            EntryBlock entries, long offset, int max, long maxBytes, boolean onRemoteThread) {
         List<StoredMessage> found = new ArrayList<>();
         QueueEntry large = null;
         Exception failure = null;
@@ -113,7 +115,14 @@ final class StreamReadAhead {
                     large = entry;
                     break;
                 }
-                found.add(copy(dispatcher.messageLoader().load(entry, NO_CHUNKS)));
+                if (!onRemoteThread
+                        && dispatcher.messageLoader().isRemote(queue.view.id(), entry, NO_CHUNKS)) {
+                    dispatcher
+                            .messageLoader()
+                            .executeRead(true, () -> read(entries, offset, max, maxBytes, true));
+                    return;
+                }
+                found.add(copy(dispatcher.messageLoader().load(queue.view.id(), entry, NO_CHUNKS)));
                 bytes += entry.bytes();
                 if (bytes >= maxBytes) {
                     break;
@@ -154,26 +163,31 @@ final class StreamReadAhead {
     private void fetchLarge(long offset, QueueEntry entry) {
         long[] chunks = dispatcher.messageLoader().chunksOf(entry);
         fetching = true;
-        queue.scheduleRead(
+        boolean remote = dispatcher.messageLoader().isRemote(queue.view.id(), entry, chunks);
+        Runnable read =
                 () -> {
                     ReadResult found;
                     try {
                         StoredMessage message =
-                                new StoredMessage(dispatcher.messageLoader().load(entry, chunks));
+                                new StoredMessage(
+                                        dispatcher
+                                                .messageLoader()
+                                                .load(queue.view.id(), entry, chunks));
                         found = new ReadResult(List.of(message), null, null);
                     } catch (IOException | RuntimeException e) {
                         found = new ReadResult(List.of(), null, e);
                     }
                     ReadResult result = found;
                     dispatcher.submit(() -> onFetched(offset, result), queue);
-                });
+                };
+        queue.scheduleRead(
+                remote ? () -> dispatcher.messageLoader().executeRead(true, read) : read);
     }
 
     private void onReadFailed(long offset, Exception cause) {
         // The cached index block may be stale.
         block = null;
-        failures++;
-        if (failures < MAX_ATTEMPTS) {
+        if (cause instanceof RemoteReadException || ++failures < MAX_ATTEMPTS) {
             fetching = true;
             dispatcher.retryLater(
                     () -> {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
+import java.util.function.LongPredicate;
 
 /// Tracks the chunk locations of bodies that are too large for one command, both for enqueued
 /// messages and for uploads in progress.
@@ -110,10 +112,24 @@ final class ChunkedBodyIndex {
 
     /// Returns the lowest address of any chunk.
     long lowestAddress() {
-        long lowest = Long.MAX_VALUE;
+        long lowest = lowestUploadAddress();
         for (ChunkedBody body : messages.values()) {
             lowest = Math.min(lowest, body.chunks[0]);
         }
+        return lowest;
+    }
+
+    /// Returns `address`, or the lowest chunk of a message at or above it if that is lower.
+    long lowestAddressFrom(long address) {
+        long lowest = address;
+        for (ChunkedBody body : messages.tailMap(address).values()) {
+            lowest = Math.min(lowest, body.chunks[0]);
+        }
+        return lowest;
+    }
+
+    long lowestUploadAddress() {
+        long lowest = Long.MAX_VALUE;
         for (Upload upload : uploads.values()) {
             lowest = Math.min(lowest, upload.chunks[0]);
         }
@@ -124,6 +140,40 @@ final class ChunkedBodyIndex {
     void forEachPayload(long from, long to, PayloadSink sink) {
         messages.values().forEach(body -> chunks(body.chunks, from, to, sink));
         uploads.values().forEach(upload -> chunks(upload.chunks, from, to, sink));
+    }
+
+    /// Like [#forEachPayload], without the chunks that all their queues have evicted.
+    ///
+    /// @param countEvicting takes the addresses of a message and of one of its chunks
+    void forEachLocalChunk(long from, long to, LongBinaryOperator countEvicting, PayloadSink sink) {
+        messages.forEach(
+                (message, body) ->
+                        chunks(
+                                body.chunks,
+                                from,
+                                to,
+                                (chunk, bytes) -> {
+                                    if (countEvicting.applyAsLong(message, chunk)
+                                            < body.references) {
+                                        sink.accept(chunk, bytes);
+                                    }
+                                }));
+        uploads.values().forEach(upload -> chunks(upload.chunks, from, to, sink));
+    }
+
+    /// Like [#forEachPayload], for the messages whose address is selected.
+    void forEachChunkOf(LongPredicate isSelected, long from, long to, PayloadSink sink) {
+        messages.forEach(
+                (message, body) ->
+                        chunks(
+                                body.chunks,
+                                from,
+                                to,
+                                (chunk, bytes) -> {
+                                    if (isSelected.test(message)) {
+                                        sink.accept(chunk, bytes);
+                                    }
+                                }));
     }
 
     private static void chunks(long[] chunkLocations, long from, long to, PayloadSink sink) {

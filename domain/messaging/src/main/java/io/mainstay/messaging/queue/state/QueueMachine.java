@@ -5,6 +5,8 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.tier.PayloadTier;
+import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,7 +43,7 @@ import java.util.function.LongFunction;
 /// Only the leader knows the consumers, the unacked messages and the expired ones; see
 /// [io.mainstay.messaging.queue.leader.QueueDispatcher]. This class holds what must survive a
 /// failover: which messages exist, which are settled, and their return counts.
-public final class QueueMachine implements StateMachine<QueueCommand, PublishReply> {
+public final class QueueMachine implements StateMachine<QueueCommand, PublishReply>, TieredMachine {
 
     /// The number of queues that one call of [#shrinkSome] visits.
     private static final int QUEUES_PER_SHRINK = 16;
@@ -68,6 +71,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
     private LongFunction<String> queueNames = id -> "queue " + id;
+    private PayloadTier tier = PayloadTier.NONE;
 
     /// @param store receives the index blocks of long queues
     /// @param memory the heap budget of queues, shared with this node's other queue state machines
@@ -169,7 +173,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         long lowest = Math.min(chunkedBodies.lowestAddress(), held.lowestAddress());
         for (QueueState queue : queues.values()) {
             for (PriorityLevel level : queue.levels.values()) {
-                lowest = Math.min(lowest, level.lowestAddress());
+                lowest =
+                        Math.min(lowest, Math.max(level.lowestAddress(), tier.localFrom(queue.id)));
             }
         }
         for (DelayedExchangeState delayed : delayedExchanges.values()) {
@@ -180,12 +185,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
-        chunkedBodies.forEachPayload(from, to, sink);
+        chunkedBodies.forEachLocalChunk(from, to, this::countEvicting, sink);
         held.forEachPayload(from, to, sink);
         for (QueueState queue : queues.values()) {
-            sink.setStorageClass(queue.storageClass());
+            sink.setStorageClass(tier.storageClass(queue.id, queue.storageClass()));
+            long localFrom = Math.max(from, tier.localFrom(queue.id));
             for (PriorityLevel level : queue.levels.values()) {
-                level.forEachPayload(from, to, sink);
+                level.forEachPayload(localFrom, to, sink);
             }
         }
         sink.setStorageClass(0);
@@ -199,11 +205,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             for (PriorityLevel level : queue.levels.values()) {
                 bytes += level.storedBytes + level.live * PAYLOAD_OVERHEAD_BYTES;
             }
+            bytes -= tier.evictedBytes(queue.id);
         }
         for (DelayedExchangeState delayed : delayedExchanges.values()) {
             bytes += delayed.storedBytes() + delayed.messages() * PAYLOAD_OVERHEAD_BYTES;
         }
-        return bytes;
+        return Math.max(0, bytes);
     }
 
     @Override
@@ -472,5 +479,59 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 publishDeduplicator,
                 held,
                 proposalDeduplicator);
+    }
+
+    /// Any thread.
+    public PayloadTier tier() {
+        return tier;
+    }
+
+    @Override
+    public void setTier(PayloadTier remoteTier) {
+        tier = remoteTier;
+    }
+
+    @Override
+    public Collection<Long> owners() {
+        return queues.keySet();
+    }
+
+    @Override
+    public long lowestAddressOf(long owner) {
+        QueueState queue = queues.get(owner);
+        return queue == null
+                ? Long.MAX_VALUE
+                : chunkedBodies.lowestAddressFrom(
+                        queue.levels.values().stream()
+                                .mapToLong(PriorityLevel::lowestAddress)
+                                .min()
+                                .orElse(Long.MAX_VALUE));
+    }
+
+    @Override
+    public void forEachPayloadOf(long owner, long from, long to, PayloadSink sink) {
+        QueueState queue = queues.get(owner);
+        if (queue != null) {
+            queue.levels.values().forEach(level -> level.forEachPayload(from, to, sink));
+            chunkedBodies.forEachChunkOf(queue::hasMessageAt, from, to, sink);
+        }
+    }
+
+    @Override
+    public long lowestUnassignedAddress() {
+        return Math.min(held.lowestAddress(), chunkedBodies.lowestUploadAddress());
+    }
+
+    /// Counts the queues that have the message, and this chunk of it only in the object store.
+    private long countEvicting(long message, long chunk) {
+        return tier.remoteOwners()
+                .filter(
+                        id -> {
+                            QueueState queue = queues.get(id);
+                            return queue != null
+                                    && chunk < tier.localFrom(id)
+                                    && queue.hasMessageAt(message);
+                        })
+                .count();
     }
 }

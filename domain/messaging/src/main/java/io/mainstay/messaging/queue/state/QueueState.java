@@ -126,4 +126,15 @@ public final class QueueState {
         messages -= messagesBefore - level.live;
         bytes -= bytesBefore - level.bytes;
     }
+
+    /// Whether an unsettled message has this address. May load index blocks.
+    boolean hasMessageAt(long address) {
+        boolean[] found = {false};
+        levels.values()
+                .forEach(
+                        level ->
+                                level.forEachPayload(
+                                        address, address + 1, (_, _) -> found[0] = true));
+        return found[0];
+    }
 }

@@ -68,6 +68,15 @@ public final class PolicyRules {
                 "overflow",
                 ArgumentValidators.oneOf("", "drop-head", "reject-publish", "reject-publish-dlx"),
                 "overflow value");
+        register(
+                QueueTierRules.ENABLE,
+                (value, _) -> value instanceof Boolean ? null : "not a boolean",
+                QueueTierRules.ENABLE + " value");
+        register(QueueTierRules.LOCAL_MS, ArgumentValidators::notNegative, "local retention time");
+        register(
+                QueueTierRules.LOCAL_BYTES,
+                ArgumentValidators::notNegative,
+                "local retention size");
         register("delivery-limit", ArgumentValidators::integer, "delivery limit");
         register("max-age", ArgumentValidators::maxAge, "max age");
         register("stream-max-segment-size-bytes", ArgumentValidators::notNegative, "segment size");

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Result;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
@@ -25,6 +26,7 @@ import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
+import io.mainstay.messaging.topology.rules.QueueTierRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
 import io.mainstay.messaging.topology.rules.TopologyChangeRules;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +61,9 @@ public final class TopologyService implements Topology {
     private volatile SingleReplicaPlacement placement;
     private volatile @Nullable QueuePlacer placer;
     private volatile Predicate<String> hasTopicNamespace = _ -> false;
+
+    private volatile Supplier<Optional<String>> tierUnavailable =
+            () -> Optional.of("the node is starting");
 
     /// The connections that have declared an exclusive queue.
     private final Set<String> owners = ConcurrentHashMap.newKeySet();
@@ -105,6 +111,11 @@ public final class TopologyService implements Topology {
         hasTopicNamespace = hasNamespace;
     }
 
+    public void useTiers(TieredStorage tiers) {
+        tierUnavailable = tiers::unavailableReason;
+        tiers.setPolicies(MachineId.QUEUES, queue -> QueueTierRules.policyOf(view(), queue));
+    }
+
     @Override
     public TopologyView view() {
         return machine.view();
@@ -130,6 +141,9 @@ public final class TopologyService implements Topology {
 
     private CompletableFuture<TopologyOutcome> validateAndPropose(TopologyChange change) {
         Rejected rejection = TopologyChangeRules.validate(change);
+        if (rejection == null && change instanceof TopologyChange.PutPolicy policy) {
+            rejection = QueueTierRules.validate(policy.definition(), tierUnavailable.get());
+        }
         if (rejection == null && change instanceof DeclareQueue queue) {
             rejection = QueueRules.validateTopicNamespace(queue, hasTopicNamespace);
         }

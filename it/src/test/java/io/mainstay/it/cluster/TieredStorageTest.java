@@ -1,0 +1,299 @@
+package io.mainstay.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.platform.ObjectStore;
+import io.mainstay.server.objectstore.ObjectStoreSettings;
+import io.mainstay.server.objectstore.S3ObjectStore;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.FaultProxy;
+import io.mainstay.testkit.SeaweedFs;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
+
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/// Runs stock Kafka and AMQP clients on nodes that reach a real S3 server through a faulty proxy.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class TieredStorageTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir Path directory;
+    private static SeaweedFs server;
+    private FaultProxy proxy;
+    private S3ObjectStore bucket;
+
+    @BeforeAll
+    static void startStore(@TempDir Path home) throws IOException {
+        assumeTrue(SeaweedFs.program().isPresent(), "SeaweedFS (weed) is not installed");
+        server = new SeaweedFs(home);
+    }
+
+    @AfterAll
+    static void stopStore() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @BeforeEach
+    void connect() {
+        proxy = FaultProxy.open(server.port());
+        bucket =
+                client(
+                        "object-store.endpoint=http://127.0.0.1:" + server.port(),
+                        "object-store.timeout-ms=60000");
+    }
+
+    @AfterEach
+    void disconnect() {
+        proxy.close();
+        bucket.close();
+    }
+
+    private String[] settings(String... more) {
+        return Stream.of(
+                        SeaweedFs.settings(proxy.port()),
+                        List.of(
+                                "object-store.prefix=a/" + directory.getFileName(),
+                                "object-store.segment-bytes=4MiB",
+                                "object-store.segment-ms=300",
+                                "object-store.timeout-ms=2000",
+                                "object-store.delete-delay-ms=1000",
+                                "object-store.cache-bytes=16MiB"),
+                        List.of(more))
+                .flatMap(List::stream)
+                .toArray(String[]::new);
+    }
+
+    private S3ObjectStore client(String... overrides) {
+        Map<String, String> values = new HashMap<>();
+        Stream.of(settings(overrides))
+                .map(pair -> pair.split("=", 2))
+                .forEach(pair -> values.put(pair[0], pair[1]));
+        return ObjectStoreSettings.open(SettingValues.of(ObjectStoreSettings.ALL, values))
+                .orElseThrow();
+    }
+
+    private static double metric(List<? extends TestNode> nodes, String name) throws Exception {
+        double sum = 0;
+        for (TestNode node : nodes) {
+            sum +=
+                    TestHttp.get(node.httpUrl() + "/metrics")
+                            .body()
+                            .lines()
+                            .filter(line -> line.startsWith("mainstay_" + name))
+                            .mapToDouble(
+                                    line ->
+                                            Double.parseDouble(
+                                                    line.substring(line.lastIndexOf(' '))))
+                            .sum();
+        }
+        return sum;
+    }
+
+    private static void awaitEvicted(List<? extends TestNode> nodes) {
+        Conditions.await(
+                "eviction",
+                TIMEOUT,
+                () -> metric(nodes, "tier_evicted_bytes") >= 3 * TieredData.BYTES_EACH);
+    }
+
+    private static void awaitFailures(List<? extends TestNode> nodes, int count) throws Exception {
+        double before = metric(nodes, "tier_failures");
+        Conditions.await(
+                "failed requests", TIMEOUT, () -> metric(nodes, "tier_failures") >= before + count);
+    }
+
+    private List<String> keys(String part) throws IOException {
+        return bucket.list("").stream().filter(key -> key.contains(part)).toList();
+    }
+
+    private long sealedBytes(String node) throws IOException {
+        Path segments = directory.resolve(node + "/data/segments");
+        try (Stream<Path> files = Files.exists(segments) ? Files.walk(segments) : Stream.empty()) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    @Test
+    void evictedDataIsReadThroughOutagesAndByNewReplicas() throws Exception {
+        try (var cluster = TestCluster.processes(directory, 1, settings());
+                var readers = Executors.newCachedThreadPool()) {
+            proxy.refuseConnections();
+            TieredData.write(cluster.node(1));
+            TieredData.passLocalTraffic(cluster.node(1), 400);
+            Conditions.await(
+                    "sealing", TIMEOUT, () -> sealedBytes("n1") > 2 * TieredData.BYTES_EACH);
+            assertThat(metric(cluster.running(), "problem{code=\"object-store-failed\""))
+                    .isEqualTo(1);
+            assertThat(metric(cluster.running(), "tier_evicted_bytes")).isZero();
+
+            proxy.acceptConnections();
+            Conditions.await("an upload", TIMEOUT, () -> !keys("/segments/").isEmpty());
+            cluster.node(1).kill();
+            cluster.node(1).restart();
+            awaitEvicted(cluster.running());
+            Conditions.await(
+                    "the last eviction",
+                    TIMEOUT,
+                    () ->
+                            TieredData.offset(cluster.node(1), OffsetSpec.earliestLocal())
+                                    == TieredData.COUNT);
+            assertThat(TieredData.offset(cluster.node(1), OffsetSpec.latestTiered()))
+                    .isEqualTo(TieredData.COUNT - 1);
+            Conditions.await("local deletion", TIMEOUT, () -> sealedBytes("n1") < 2 << 20);
+
+            cluster.growTo(3);
+            cluster.awaitBalanced();
+            assertThat(sealedBytes("n3")).isLessThan(2 << 20);
+            assertThat(metric(cluster.running(), "tier_downloaded")).isZero();
+            cluster.stop(1);
+
+            proxy.halfOpen();
+            List<Future<Boolean>> reads =
+                    List.of(
+                            readers.submit(() -> TieredData.readTopic(cluster.node(2))),
+                            readers.submit(() -> TieredData.consume(cluster.node(2), "cold-queue")),
+                            readers.submit(
+                                    () -> TieredData.consume(cluster.node(3), "cold-stream")));
+            awaitFailures(cluster.running(), 60);
+            TieredData.passLocalTraffic(cluster.node(2), 5);
+            assertThat(reads).noneMatch(Future::isDone);
+            proxy.heal();
+            Conditions.await(
+                    "a download",
+                    TIMEOUT,
+                    () -> metric(cluster.running(), "tier_downloaded") > 4 << 20);
+            proxy.resetConnections();
+            for (Future<Boolean> read : reads) {
+                assertThat(read.get()).isTrue();
+            }
+
+            TieredData.deleteTopicAndStream(cluster.node(2));
+            Conditions.await("remote deletion", TIMEOUT, () -> keys("/segments/").isEmpty());
+        }
+    }
+
+    @Test
+    void aBackupInTheStoreRestoresDataThatTheOriginalHasDeleted() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("old"), settings())) {
+            TieredData.write(node);
+            awaitEvicted(List.of(node));
+        }
+        try (EmbeddedNode node =
+                EmbeddedNode.start(
+                        directory.resolve("old"), settings("backup.object-store=true"))) {
+            Conditions.await("a backup", TIMEOUT, () -> !keys("/holds/").isEmpty());
+            TieredData.deleteTopicAndStream(node);
+            proxy.refuseConnections();
+            proxy.resetConnections();
+            TieredData.deadLetterQueue(node);
+            awaitFailures(List.of(node), 10);
+            proxy.acceptConnections();
+            TieredData.consume(node, "dead");
+            Conditions.await(
+                    "retirement", TIMEOUT, () -> metric(List.of(node), "tier_remote_bytes") == 0);
+        }
+        List<String> original = keys("/segments/");
+        Map<String, String> environment = new HashMap<>();
+        Stream.of(settings())
+                .map(pair -> pair.split("=", 2))
+                .forEach(
+                        pair ->
+                                environment.put(
+                                        "MAINSTAY_"
+                                                + pair[0].toUpperCase(Locale.ROOT)
+                                                        .replaceAll("[.-]", "_"),
+                                        pair[1]));
+        CliRunner cli = new CliRunner(directory);
+        assertThat(cli.run(environment, "config", "show").toString())
+                .contains("object-store.secret-key")
+                .doesNotContain(SeaweedFs.SECRET_KEY);
+        CliRunner.Result restored =
+                cli.run(
+                        environment,
+                        "restore",
+                        "--from-object-store",
+                        keys("/backups/").getFirst(),
+                        "--data",
+                        directory.resolve("new/data").toString());
+        assertThat(restored.exitCode()).as(restored.toString()).isZero();
+
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("new"), settings())) {
+            Conditions.await(
+                    "copies",
+                    TIMEOUT,
+                    () ->
+                            metric(List.of(node), "tier_uploaded") >= 3 * TieredData.BYTES_EACH
+                                    && keys("/holds/restore").isEmpty());
+            assertThat(keys("/segments/")).containsAll(original);
+            for (String key : original) {
+                bucket.delete(key);
+            }
+            TieredData.readTopic(node);
+            TieredData.consume(node, "cold-queue");
+            TieredData.consume(node, "cold-stream");
+        }
+    }
+
+    @Test
+    void theClientPagesListsAndReportsErrors() throws Exception {
+        for (int i = 0; i < 1_010; i++) {
+            bucket.put("é/" + i, new byte[] {1, 2, 3});
+        }
+        assertThat(bucket.list("é/")).hasSize(1_010).doesNotHaveDuplicates();
+        assertThat(bucket.get("é/7", 1, 2)).containsExactly(2, 3);
+        bucket.delete("absent");
+        assertThatThrownBy(() -> bucket.get("absent", 0, 1))
+                .isInstanceOf(ObjectStore.MissingObjectException.class);
+        assertThatThrownBy(() -> bucket.get("é/7", 2, 2))
+                .isInstanceOf(ObjectStore.MissingObjectException.class);
+        try (S3ObjectStore denied = client("object-store.secret-key=mistyped")) {
+            assertThatThrownBy(() -> denied.put("a", new byte[1]))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("SignatureDoesNotMatch");
+        }
+        proxy.stall();
+        try (S3ObjectStore stalled = client("object-store.timeout-ms=100")) {
+            assertThatThrownBy(() -> stalled.list("")).isInstanceOf(InterruptedIOException.class);
+        }
+    }
+
+    @Test
+    void aNodeWithoutAStoreRejectsTheKeysByName() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("plain"))) {
+            assertThatThrownBy(() -> TieredData.createTopic(node))
+                    .hasMessageContaining("remote.storage.enable");
+            TestHttp.Response response = TieredData.putPolicy(node, TieredData.POLICY);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.body()).contains("remote-storage-enable");
+        }
+    }
+}

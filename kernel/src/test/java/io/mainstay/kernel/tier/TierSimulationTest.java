@@ -1,0 +1,89 @@
+package io.mainstay.kernel.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.group.FaultMix;
+import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.platform.ObjectStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// Runs tiered storage under power cuts, replica moves and faults of the object store.
+class TierSimulationTest {
+
+    private static FaultMix faults() {
+        return FaultMix.allFaultsWith(
+                mix -> {
+                    mix.replicaMoveMs = 1_500;
+                    mix.chaosMs = 15_000;
+                    mix.chunkBytes = TierWorkload.CHUNK_BYTES;
+                });
+    }
+
+    @Test
+    void noPayloadIsLostAndNoObjectIsOrphaned() {
+        TierWorkload.Counts counts = new TierWorkload.Counts();
+        SimulationRunner.run(
+                "kernel TierSimulationTest#noPayloadIsLostAndNoObjectIsOrphaned",
+                3,
+                4,
+                TierSimulationTest::faults,
+                () -> new TierWorkload(counts, UnaryOperator.identity()));
+        assertThat(List.of(counts.remoteReads, counts.retries, counts.droppedLocally))
+                .allMatch(count -> count > 0);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void evictionWithoutVerificationIsCaught() {
+        assertThat(
+                        SimulationRunner.firstFailure(
+                                20,
+                                4,
+                                TierSimulationTest::faults,
+                                () ->
+                                        new TierWorkload(
+                                                new TierWorkload.Counts(), EchoingStore::new)))
+                .contains("all readable: false");
+    }
+
+    /// Answers the read that follows a write from memory, which defeats the verification.
+    private static final class EchoingStore implements ObjectStore {
+        private final ObjectStore store;
+        private final Map<String, byte[]> written = new HashMap<>();
+
+        EchoingStore(ObjectStore store) {
+            this.store = store;
+        }
+
+        @Override
+        public void put(String key, byte[] content) throws IOException {
+            store.put(key, content);
+            written.put(key, content);
+        }
+
+        @Override
+        public byte[] get(String key, long position, int length) throws IOException {
+            return written.containsKey(key)
+                    ? written.remove(key)
+                    : store.get(key, position, length);
+        }
+
+        @Override
+        public void delete(String key) throws IOException {
+            store.delete(key);
+        }
+
+        @Override
+        public List<String> list(String prefix) throws IOException {
+            return store.list(prefix);
+        }
+    }
+}

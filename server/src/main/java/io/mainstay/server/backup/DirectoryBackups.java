@@ -1,0 +1,93 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.platform.real.Directories;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Keeps backups as files in a directory, which is created if it is missing.
+record DirectoryBackups(Path directory) implements BackupTarget {
+
+    private static final String PARTIAL_SUFFIX = ".part";
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    @Override
+    public List<String> names() throws IOException {
+        Directories.create(directory);
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        }
+    }
+
+    @Override
+    public long create(String prefix, String name, BackupScheduler.Source source)
+            throws IOException {
+        removePartialFiles(prefix);
+        Path partial =
+                Files.createTempFile(
+                        directory,
+                        prefix,
+                        PARTIAL_SUFFIX,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
+        try {
+            try (FileChannel file = FileChannel.open(partial, Set.of(StandardOpenOption.WRITE));
+                    OutputStream to =
+                            new BufferedOutputStream(
+                                    Channels.newOutputStream(file), BUFFER_BYTES)) {
+                source.write(to);
+                to.flush();
+                file.force(true);
+            }
+            try (InputStream written =
+                    new BufferedInputStream(Files.newInputStream(partial), BUFFER_BYTES)) {
+                BackupRestorer.verify(written, partial.toString());
+            }
+            Path target = directory.resolve(name);
+            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            // The rename must be durable before older backups are deleted.
+            Directories.syncParent(target);
+            return Files.size(target);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    /// Deletes the incomplete backups that a killed process of this node left behind.
+    private void removePartialFiles(String prefix) throws IOException {
+        // Another node's name can start with this one's, so match the whole file name.
+        Pattern name =
+                Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                if (name.matcher(file.getFileName().toString()).matches()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(directory.resolve(name));
+    }
+
+    @Override
+    public String toString() {
+        return directory.toString();
+    }
+}

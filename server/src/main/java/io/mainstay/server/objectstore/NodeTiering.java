@@ -1,0 +1,65 @@
+package io.mainstay.server.objectstore;
+
+import io.mainstay.common.NodeServices;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.platform.ObjectStore;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.WorkerPool;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+
+/// Owns a node's [TieredStorage], its object store client and their threads. Without a store it starts no thread.
+public final class NodeTiering implements AutoCloseable {
+
+    private static final int READ_THREADS = 8;
+    private static final int UPLOAD_THREADS = 2;
+
+    private final Platform platform;
+    private final Optional<S3ObjectStore> store;
+    private final List<WorkerPool> pools = new ArrayList<>();
+    private final TieredStorage storage;
+
+    /// Registers itself, the [TieredStorage] and any [ObjectStore] as services.
+    public NodeTiering(
+            SettingValues settings,
+            Platform platform,
+            IntSupplier formatLevel,
+            NodeServices services) {
+        this.platform = platform;
+        this.store = ObjectStoreSettings.open(settings);
+        this.storage =
+                new TieredStorage(
+                        store.orElse(null),
+                        ObjectStoreSettings.tierConfig(settings),
+                        platform,
+                        formatLevel,
+                        store.isEmpty() ? Runnable::run : newPool("mainstay-cold", READ_THREADS));
+        services.register(NodeTiering.class, this);
+        services.register(TieredStorage.class, storage);
+        store.ifPresent(client -> services.register(ObjectStore.class, client));
+    }
+
+    public void startUploads(String cluster) {
+        if (store.isPresent()) {
+            storage.startUploads(cluster, newPool("mainstay-upload", UPLOAD_THREADS));
+        }
+    }
+
+    private Executor newPool(String name, int threads) {
+        WorkerPool pool = new WorkerPool(platform.threads(), name, threads);
+        pools.add(pool);
+        return pool::submit;
+    }
+
+    @Override
+    public void close() {
+        storage.close();
+        store.ifPresent(S3ObjectStore::close);
+        pools.forEach(WorkerPool::close);
+    }
+}
