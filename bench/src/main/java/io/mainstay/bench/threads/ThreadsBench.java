@@ -32,6 +32,8 @@ import java.util.stream.Collectors;
 public final class ThreadsBench implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int LISTED_THREADS = 4;
+    private static final String SYNCS = "mainstay_journal_syncs_total";
+    private static final String SYNC_SECONDS = "mainstay_journal_sync_seconds_total";
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -76,8 +78,8 @@ public final class ThreadsBench implements Callable<Integer> {
                 probeBeside(bulk, probes);
                 long terms = cluster.termSum();
                 measureThreads(cluster, bulk);
-                print("beside bulk", probeBeside(bulk, probes));
-                print("idle", probes.run(seconds));
+                measureLatency(cluster, "beside bulk", () -> probeBeside(bulk, probes));
+                measureLatency(cluster, "idle", () -> probes.run(seconds));
                 System.out.println("elections: " + (cluster.termSum() - terms));
             }
         }
@@ -94,7 +96,16 @@ public final class ThreadsBench implements Callable<Integer> {
         }
     }
 
-    private static void print(String phase, Map<String, Histogram> byKind) {
+    private static void measureLatency(
+            MainstayBenchCluster cluster, String phase, Callable<Map<String, Histogram>> probes)
+            throws Exception {
+        double syncs = cluster.metric(0, SYNCS);
+        double syncSeconds = cluster.metric(0, SYNC_SECONDS);
+        Map<String, Histogram> byKind = probes.call();
+        double meanSync =
+                (cluster.metric(0, SYNC_SECONDS) - syncSeconds)
+                        / (cluster.metric(0, SYNCS) - syncs);
+        System.out.printf("journal sync %-11s mean %6.1f ms%n", phase, meanSync * 1_000);
         byKind.forEach(
                 (kind, latencies) ->
                         System.out.printf(
