@@ -13,6 +13,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 
@@ -214,14 +215,7 @@ final class OutboundPeerConnection {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        new IdleStateHandler(
-                                                                limits.heartbeatInterval()
-                                                                        .toMillis(),
-                                                                0,
-                                                                0,
-                                                                TimeUnit.MILLISECONDS));
+                                        channel.pipeline().addLast(idleHandler());
                                         PeerTls tls = tlsSupplier.get();
                                         if (tls != null) {
                                             channel.pipeline()
@@ -239,6 +233,14 @@ final class OutboundPeerConnection {
                         onConnectFailed(done.cause());
                     }
                 });
+    }
+
+    /// A bulk lane carries no requests, so it needs heartbeats even while responses arrive. The peer
+    /// would otherwise close it as idle.
+    private IdleStateHandler idleHandler() {
+        long intervalMs = limits.heartbeatInterval().toMillis();
+        long writerIdleMs = lane.kind() == PeerLane.Kind.RAFT_BULK ? 2 * intervalMs : 0;
+        return new IdleStateHandler(intervalMs, writerIdleMs, 0, TimeUnit.MILLISECONDS);
     }
 
     private void onConnectFailed(Throwable reason) {
@@ -361,7 +363,11 @@ final class OutboundPeerConnection {
         /// Sends a heartbeat on an idle connection, and closes it after the timeout.
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof IdleStateEvent idle) {
+            if (event instanceof IdleStateEvent idle && idle.state() == IdleState.WRITER_IDLE) {
+                if (established != null) {
+                    PeerFraming.sendHeartbeat(context);
+                }
+            } else if (event instanceof IdleStateEvent idle) {
                 idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
                 // A node that starts on a busy machine is slow to complete the handshake, and each
                 // aborted attempt costs it the same work again.

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.real.SystemThreads;
+import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,11 +93,8 @@ class PeerLanesTest {
 
     @Test
     void peerOfLinkVersionOneGetsAllTrafficOnItsThreeLanes() throws IOException {
-        ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        resources.add(server);
-        server.setSoTimeout((int) LONG.toMillis());
         TcpPeerLink one = link(1, 3);
-        one.connect(Map.of(2, (InetSocketAddress) server.getLocalSocketAddress()));
+        ServerSocket server = listenAsPeerOf(one);
         Map<PeerLane, RawPeer> lanes = new ConcurrentHashMap<>();
         while (lanes.size() < 3) {
             RawPeer peer = new RawPeer(server.accept());
@@ -123,6 +121,35 @@ class PeerLanesTest {
         assertThat(skipHeartbeats(lanes.get(PeerLane.RAFT)).getInt()).isEqualTo(3);
         assertThat(CallFrame.decode(skipHeartbeats(lanes.get(PeerLane.CALLS))).code())
                 .isEqualTo((byte) CallKind.QUEUES.number());
+    }
+
+    @Test
+    void bulkLaneSendsHeartbeatsWhileResponsesKeepArriving() throws IOException {
+        ServerSocket server = listenAsPeerOf(link(1, 1));
+        while (true) {
+            RawPeer peer = new RawPeer(server.accept());
+            resources.add(peer);
+            PeerLane lane = PeerLane.of(PeerHello.decode(peer.receive()).lane());
+            peer.send(new PeerHello(lane, 2, 1, RawPeer.CLUSTER).encode());
+            if (lane.kind() == PeerLane.Kind.RAFT_BULK) {
+                await().atMost(LONG)
+                        .until(
+                                () -> {
+                                    peer.send(Unpooled.wrappedBuffer(frame(1, SMALL)));
+                                    return peer.hasInput();
+                                });
+                assertThat(peer.receive().readableBytes()).isZero();
+                return;
+            }
+        }
+    }
+
+    private ServerSocket listenAsPeerOf(TcpPeerLink link) throws IOException {
+        ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        resources.add(server);
+        server.setSoTimeout((int) LONG.toMillis());
+        link.connect(Map.of(2, (InetSocketAddress) server.getLocalSocketAddress()));
+        return server;
     }
 
     private static ByteBuffer skipHeartbeats(RawPeer peer) throws IOException {

@@ -43,6 +43,10 @@ final class RawPeer implements AutoCloseable {
         write(ByteBufUtil.getBytes(frame));
     }
 
+    boolean hasInput() throws IOException {
+        return in.available() > 0;
+    }
+
     ByteBuf receive() throws IOException {
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
