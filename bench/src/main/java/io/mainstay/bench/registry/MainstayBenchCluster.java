@@ -19,7 +19,6 @@ public final class MainstayBenchCluster implements AutoCloseable {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\"\\s*:\\s*\"([^\"]+)\"");
     private static final Pattern ADMIN = Pattern.compile("\"http\"\\s*:\\s*\"([^\"]+)\"");
-    private static final Pattern TERM = Pattern.compile("\"term\"\\s*:\\s*(\\d+)");
     private static final long READY_TIMEOUT_SECONDS = 300;
 
     private final String java;
@@ -113,13 +112,18 @@ public final class MainstayBenchCluster implements AutoCloseable {
         }
     }
 
-    /// Returns the sum of the raft terms on the first node, which grows with each election.
-    public long termSum() throws IOException, InterruptedException {
-        return TERM.matcher(callAdminApi("GET", "/api/v1/overview", ""))
-                .results()
-                .mapToLong(term -> Long.parseLong(term.group(1)))
-                .reduce(Long::sum)
-                .orElseThrow(() -> new IOException("The node reports no raft terms"));
+    /// Returns the values of all numeric fields of that name in an admin API response, in order.
+    public List<Long> numbers(String path, String field) throws IOException, InterruptedException {
+        List<Long> values =
+                Pattern.compile("\"" + field + "\":(\\d+)")
+                        .matcher(callAdminApi("GET", path, ""))
+                        .results()
+                        .map(match -> Long.valueOf(match.group(1)))
+                        .toList();
+        if (values.isEmpty()) {
+            throw new IOException("No field " + field + " in " + path);
+        }
+        return values;
     }
 
     public void awaitFaultTolerant() throws IOException, InterruptedException {

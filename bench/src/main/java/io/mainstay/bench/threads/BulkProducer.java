@@ -15,8 +15,9 @@ import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
-/// Writes large records at a fixed rate to partitions in all data groups.
+/// Writes large records at a fixed rate to partitions in many data groups.
 final class BulkProducer implements AutoCloseable {
     private static final String TOPIC = "bulk";
     private static final int PARTITIONS = 24;
@@ -24,12 +25,20 @@ final class BulkProducer implements AutoCloseable {
 
     private final KafkaProducer<byte[], byte[]> producer;
 
-    BulkProducer(MainstayBenchCluster cluster) throws Exception {
+    private final int[] partitions;
+
+    /// @param skippedGroup a raft group whose partitions get no records, or -1
+    BulkProducer(MainstayBenchCluster cluster, long skippedGroup) throws Exception {
         Map<String, Object> config =
                 Map.of("bootstrap.servers", "127.0.0.1:" + cluster.port(0, "kafka"));
         try (Admin admin = Admin.create(config)) {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3))).all().get();
         }
+        List<Long> groups = cluster.numbers("/api/v1/messaging/topics/" + TOPIC, "raftGroup");
+        partitions =
+                IntStream.range(0, PARTITIONS)
+                        .filter(each -> groups.get(each) != skippedGroup)
+                        .toArray();
         producer =
                 new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -43,7 +52,11 @@ final class BulkProducer implements AutoCloseable {
         while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds)) {
             sent.add(
                     producer.send(
-                            new ProducerRecord<>(TOPIC, sent.size() % PARTITIONS, null, value)));
+                            new ProducerRecord<>(
+                                    TOPIC,
+                                    partitions[sent.size() % partitions.length],
+                                    null,
+                                    value)));
             long dueAt =
                     start + TimeUnit.SECONDS.toNanos(sent.size()) / mibPerSecond / RECORDS_PER_MIB;
             LockSupport.parkNanos(dueAt - System.nanoTime());

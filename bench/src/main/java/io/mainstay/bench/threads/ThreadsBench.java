@@ -3,6 +3,8 @@ package io.mainstay.bench.threads;
 import io.mainstay.bench.registry.MainstayBenchCluster;
 import io.mainstay.bench.registry.ProcessUsage;
 import io.mainstay.bench.registry.ProcessUsage.ThreadId;
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.GroupKind;
 
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.common.utils.Utils;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -21,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Loads three nodes with a bulk writer. The busiest thread's share of a node's CPU time bounds what
 /// more cores can add. The latency of small writes beside that load shows their isolation.
@@ -32,6 +36,7 @@ import java.util.stream.Collectors;
 public final class ThreadsBench implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int LISTED_THREADS = 4;
+    private static final String OVERVIEW = "/api/v1/overview";
     private static final String SYNCS = "mainstay_journal_syncs_total";
     private static final String SYNC_SECONDS = "mainstay_journal_sync_seconds_total";
 
@@ -56,6 +61,11 @@ public final class ThreadsBench implements Callable<Integer> {
             description = "Duration of each of the four phases (default: ${DEFAULT-VALUE})")
     private int seconds = 20;
 
+    @Option(
+            names = "--same-group",
+            description = "Also write in bulk to the raft group of the probed queue")
+    private boolean sameGroup;
+
     @Override
     public Integer call() throws Exception {
         if (rate < 1 || seconds < 1) {
@@ -72,19 +82,42 @@ public final class ThreadsBench implements Callable<Integer> {
         try (MainstayBenchCluster cluster =
                 new MainstayBenchCluster(NODES, java, serverClasspath, directory, settings)) {
             cluster.awaitBalanced();
-            try (BulkProducer bulk = new BulkProducer(cluster);
-                    SmallWriteProbes probes = new SmallWriteProbes(cluster)) {
+            try (SmallWriteProbes probes = new SmallWriteProbes(cluster);
+                    BulkProducer bulk =
+                            new BulkProducer(
+                                    cluster, sameGroup ? -1 : queueGroup(cluster, probes))) {
                 // Warm-up.
                 probeBeside(bulk, probes);
-                long terms = cluster.termSum();
+                long terms = termSum(cluster);
                 measureThreads(cluster, bulk);
                 measureLatency(cluster, "beside bulk", () -> probeBeside(bulk, probes));
                 measureLatency(cluster, "idle", () -> probes.run(seconds));
-                System.out.println("elections: " + (cluster.termSum() - terms));
+                System.out.println("elections: " + (termSum(cluster) - terms));
             }
         }
         Utils.delete(directory.toFile());
         return 0;
+    }
+
+    private static long termSum(MainstayBenchCluster cluster) throws Exception {
+        return cluster.numbers(OVERVIEW, "term").stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// Returns the data group whose log grows most while only the probes write.
+    private static long queueGroup(MainstayBenchCluster cluster, SmallWriteProbes probes)
+            throws Exception {
+        List<Long> ids = cluster.numbers(OVERVIEW, "id");
+        List<Long> before = cluster.numbers(OVERVIEW, "appendedBytes");
+        Check.that(
+                ids.size() == before.size(), "the overview has ids besides those of raft groups");
+        probes.run(1);
+        List<Long> after = cluster.numbers(OVERVIEW, "appendedBytes");
+        return IntStream.range(0, ids.size())
+                .boxed()
+                .filter(i -> GroupKind.DATA.has(ids.get(i).intValue()))
+                .max(Comparator.comparingLong(i -> after.get(i) - before.get(i)))
+                .map(ids::get)
+                .orElseThrow();
     }
 
     private Map<String, Histogram> probeBeside(BulkProducer bulk, SmallWriteProbes probes)

@@ -9,15 +9,18 @@ import java.util.SequencedSet;
 
 /// Chooses the groups that a driver iteration ticks, so that bulk writes delay small ones little.
 ///
-/// A group is *bulk* if its last append was large. An iteration ticks all other groups, and at most
-/// one bulk group, in FIFO order. If the others have work, the bulk group first skips one iteration,
-/// so that their records are synced and their frames are sent ahead of its own.
+/// A group is *bulk* if its last append was large. An iteration ticks all other groups, and then
+/// bulk groups in FIFO order, until these have appended or sent a budget of bytes. If the others have
+/// work, the bulk groups first skip one iteration, so that the small writes are synced and sent first.
 ///
 /// Confined to the driver thread.
 final class GroupTickOrder {
     /// The journal's backlog, in units of `bulkBytes`, above which a bulk leader appends only one
     /// batch per sync. This bounds the data that the sync of a small write has to cover.
     private static final int MAX_UNSYNCED_APPENDS = 32;
+
+    /// The budget of one iteration, in units of `bulkBytes`.
+    private static final int APPENDS_PER_ITERATION = 8;
 
     private final List<GroupRunner> hosted;
     private final Journal journal;
@@ -55,15 +58,22 @@ final class GroupTickOrder {
             wait = Math.min(wait, runner.dueAt() - now);
         }
         yielded = !waiting.isEmpty() && hasSmallWork && !yielded;
-        if (!waiting.isEmpty() && !yielded) {
+        long budget = yielded ? 0 : APPENDS_PER_ITERATION * bulkBytes;
+        while (budget > 0 && !waiting.isEmpty()) {
             GroupRunner next = waiting.removeFirst();
             // The replica may have been removed while it waited.
             if (hosted.contains(next)) {
+                long before = bytesMoved(next.group());
                 tick(next, now);
+                budget -= bytesMoved(next.group()) - before;
                 wait = Math.min(wait, next.dueAt() - now);
             }
         }
         return waiting.isEmpty() ? wait : 0;
+    }
+
+    private static long bytesMoved(LocalGroup group) {
+        return group.log.appendedBytes() + group.scheduler.outbox().totalBytes();
     }
 
     private boolean isBulk(GroupRunner runner) {

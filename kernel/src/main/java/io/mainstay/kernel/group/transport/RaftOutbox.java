@@ -21,6 +21,7 @@ public final class RaftOutbox {
                     Comparator.comparingLong(HeldFrame::syncPosition)
                             .thenComparingLong(HeldFrame::sequence));
     private long sequence;
+    private long totalBytes;
 
     public RaftOutbox(PeerLink link, int shard, Journal journal) {
         this.poller = link.ioPoller(shard);
@@ -42,6 +43,7 @@ public final class RaftOutbox {
     ///
     /// @param onUnreachable called by [#sendSynced()] if the link to the node is down
     public void sendRequest(int node, ByteBuffer frame, long syncPosition, Runnable onUnreachable) {
+        totalBytes += frame.remaining();
         held.add(new HeldFrame(syncPosition, sequence++, node, frame, onUnreachable));
     }
 
@@ -52,6 +54,7 @@ public final class RaftOutbox {
 
     /// Queues the response to a request from `node`.
     public void sendResponse(int node, ByteBuffer frame, long syncPosition) {
+        totalBytes += frame.remaining();
         held.add(new HeldFrame(syncPosition, sequence++, node, frame, null));
     }
 
@@ -77,6 +80,11 @@ public final class RaftOutbox {
             poller.flush();
         }
         return down;
+    }
+
+    /// Returns the bytes of all frames that were ever queued.
+    public long totalBytes() {
+        return totalBytes;
     }
 
     /// Whether a frame waits for a sync of the journal.
