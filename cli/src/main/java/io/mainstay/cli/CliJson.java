@@ -8,13 +8,16 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
+import java.io.Reader;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// Reads and writes JSON as ordered maps, lists, strings, numbers, booleans and null, without
 /// loading an object mapper. The parser's own limits bound depth and sizes.
@@ -45,6 +48,23 @@ public final class CliJson {
     static @Nullable Object parse(byte[] file) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), file)) {
             return parser.nextToken() == null ? null : readValue(parser);
+        }
+    }
+
+    /// Parses a sequence of values, and reports each with its line number. The elements of a
+    /// top-level array count as values.
+    ///
+    /// @throws JacksonException if the input is not JSON, or repeats a field
+    public static void parseEach(Reader input, BiConsumer<@Nullable Object, Integer> each) {
+        JsonFactory strict =
+                JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+        try (JsonParser parser = strict.createParser(ObjectReadContext.empty(), input)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
+                    int line = parser.currentTokenLocation().getLineNr();
+                    each.accept(readValue(parser), line);
+                }
+            }
         }
     }
 

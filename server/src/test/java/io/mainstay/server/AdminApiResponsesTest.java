@@ -16,6 +16,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -60,6 +62,9 @@ class AdminApiResponsesTest {
     private static HttpClient client;
     private static JsonNode document;
 
+    /// A version of the routes that adds all of them at once.
+    private static long rollbackRevision;
+
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         node = LoopbackNode.start(directory, Map.of());
@@ -71,6 +76,10 @@ class AdminApiResponsesTest {
         for (String name : NAMES) {
             populate(name);
         }
+        long complete = get("/gateway/routes").get("revision").asLong();
+        change("POST", "/gateway/versions/0", "");
+        rollbackRevision =
+                change("POST", "/gateway/versions/" + complete, "").get("revision").asLong();
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> get("/messaging/groups"));
     }
 
@@ -110,6 +119,13 @@ class AdminApiResponsesTest {
         change("PUT", "/messaging/vhost-limits/" + name + "/max-queues", "{'most':1}");
         change("PUT", "/messaging/user-limits/" + name + "/max-channels", "{'most':1}");
         change("PUT", "/messaging/topics/" + name, "{}");
+        change("PUT", "/messaging/quotas", "{'user':'" + name + "','producerByteRate':1}");
+        change(
+                "POST",
+                "/messaging/acls",
+                "{'add':[{'resource':'topic','pattern':'literal','name':'"
+                        + name
+                        + "','principal':'User:*','host':'*','operation':'all','permission':'allow'}]}");
         // The first request creates the offsets topic, which the coordinator then loads.
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(
@@ -130,7 +146,12 @@ class AdminApiResponsesTest {
 
     private static HttpResponse<String> send(String method, String path, String body)
             throws Exception {
-        byte[] credentials = ("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8);
+        return sendAs("root", method, path, body);
+    }
+
+    private static HttpResponse<String> sendAs(String user, String method, String path, String body)
+            throws Exception {
+        byte[] credentials = (user + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8);
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(node.addresses().get("http") + "/api/v1" + path))
                         .timeout(Duration.ofMinutes(1))
@@ -203,7 +224,8 @@ class AdminApiResponsesTest {
                                 .at("/get/parameters")
                                 .toString())
                 .contains("parameters/Page\"", "parameters/PageSize\"", "parameters/Sort\"");
-        String path = template.replace("{service}", "a1");
+        String path =
+                template.replace("{service}", "a1").replace("{revision}", "" + rollbackRevision);
         JsonNode whole = get(path);
         List<String> all = items(whole);
         assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");
@@ -250,6 +272,144 @@ class AdminApiResponsesTest {
         assertThat(limited.get("total").asInt()).isEqualTo(NAMES.size());
         assertThat(send("GET", "/coordination/sessions?limit=2&page=1", "").statusCode())
                 .isEqualTo(400);
+    }
+
+    /// Returns the method and path of every route whose JSON body has declared fields.
+    static List<String> routesWithBodies() {
+        List<String> routes = new ArrayList<>();
+        for (var path : document.path("paths").properties()) {
+            for (String method : List.of("put", "post")) {
+                if (bodySchema(method, path.getKey()).has("properties")) {
+                    routes.add(method + " " + path.getKey());
+                }
+            }
+        }
+        return routes;
+    }
+
+    private static JsonNode bodySchema(String method, String path) {
+        return resolve(
+                document.path("paths")
+                        .path(path)
+                        .path(method)
+                        .at("/requestBody/content/application~1json/schema"));
+    }
+
+    /// The error for an unknown field lists the fields that the handler reads.
+    @ParameterizedTest
+    @MethodSource("routesWithBodies")
+    void requestBodyHasExactlyTheDescribedFields(String route) throws Exception {
+        String[] parts = route.split(" ", 2);
+        JsonNode schema = bodySchema(parts[0], parts[1]);
+        ObjectNode body = MAPPER.createObjectNode().put("misspelled", 1);
+        schema.path("required")
+                .forEach(
+                        name ->
+                                body.set(
+                                        name.asString(),
+                                        sampleOf(property(schema, name.asString()))));
+        String path =
+                parts[1].substring("/api/v1".length())
+                        .replace("{node}", "1")
+                        .replace("{limit}", "max-connections")
+                        .replaceAll("\\{\\w+}", "a1");
+        JsonNode error =
+                MAPPER.readTree(
+                        send(parts[0].toUpperCase(Locale.ROOT), path + "?path=/a1", body.toString())
+                                .body());
+        assertThat(error.path("message").asString()).as(route).contains("'misspelled'");
+        assertThat(error.get("allowed").asString().split(", "))
+                .as(route)
+                .containsExactlyInAnyOrderElementsOf(schema.get("properties").propertyNames());
+    }
+
+    private static JsonNode sampleOf(JsonNode schema) {
+        if (schema.has("enum")) {
+            return schema.at("/enum/0");
+        }
+        return switch (schema.path("type").asString("")) {
+            case "integer" -> MAPPER.valueToTree(Math.max(1, schema.path("minimum").asInt(1)));
+            case "boolean" -> MAPPER.valueToTree(false);
+            case "array" -> MAPPER.createArrayNode();
+            case "object" -> MAPPER.createObjectNode();
+            default -> MAPPER.valueToTree("a1");
+        };
+    }
+
+    @Test
+    void routeChangeFailsIfTheRouteChangedSinceItWasRead() throws Exception {
+        String route = "/gateway/routes/edited";
+        long read = change("PUT", route, "{'uri':'lb://v1'}").get("revision").asLong();
+        change("PUT", "/gateway/routes/unrelated", "{'uri':'lb://other'}");
+        assertThat(
+                        change("POST", route + "/preview", "{'uri':'lb://v2','filters':['Nope']}")
+                                .get("problems"))
+                .hasSize(1);
+        long saved =
+                change("PUT", route + "?ifRevision=" + read, "{'uri':'lb://v2'}")
+                        .get("revision")
+                        .asLong();
+        assertThat(send("PUT", route + "?ifRevision=" + read, "{'uri':'lb://v3'}").statusCode())
+                .isEqualTo(409);
+        assertThat(send("DELETE", route + "?ifRevision=" + read, "").statusCode()).isEqualTo(409);
+        String rollback = "/gateway/versions/" + read + "?ifRevision=";
+        assertThat(send("POST", rollback + read, "").statusCode()).isEqualTo(409);
+        assertThat(
+                        get("/gateway/versions/" + read + "/diff?from=" + saved)
+                                .findValuesAsString("name"))
+                .containsExactly("route edited", "route unrelated");
+        change("POST", rollback + saved, "");
+        assertThat(get(route).get("uri").asString()).isEqualTo("lb://v1");
+    }
+
+    @Test
+    void viewerSeesNoRecordsAclsOrSecretsOfRoutes() throws Exception {
+        change("PUT", "/users/viewer", "{'role':'VIEWER','password':'" + PASSWORD + "'}");
+        JsonNode saved =
+                change(
+                        "PUT",
+                        "/gateway/routes/keyed",
+                        "{'uri':'lb://a1','filters':['SetRequestHeader=X-Key,hunter2']}");
+        assertThat(
+                        sendAs(
+                                        "viewer",
+                                        "GET",
+                                        "/gateway/versions/" + saved.get("revision") + "/diff",
+                                        "")
+                                .body())
+                .contains("X-Key")
+                .doesNotContain("hunter2");
+        for (String path :
+                List.of(
+                        "/messaging/topics/a1/scan",
+                        "/messaging/topics/a1/records",
+                        "/messaging/acls",
+                        "/gateway/routes/keyed/preview")) {
+            assertThat(sendAs("viewer", "POST", path, "{}").statusCode()).as(path).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void recordsOfABoundOperatorAreSubjectToNamespacesAndAcls() throws Exception {
+        change(
+                "PUT",
+                "/users/bound",
+                "{'role':'OPERATOR','namespaces':['a1'],'password':'" + PASSWORD + "'}");
+        change("PUT", "/messaging/topics/t?namespace=a1", "{}");
+        change(
+                "POST",
+                "/messaging/acls?namespace=a1",
+                "{'add':[{'resource':'topic','pattern':'prefixed','name':'t','principal':'User:bound','host':'*','operation':'read','permission':'allow'}]}");
+        assertThat(
+                        List.of(
+                                "t/scan?namespace=a1",
+                                "t/records?namespace=a1",
+                                "a1/scan?namespace=default"))
+                .map(
+                        path ->
+                                sendAs("bound", "POST", "/messaging/topics/" + path, "{}")
+                                        .statusCode())
+                .containsExactly(200, 403, 403);
     }
 
     /// The domains report these stats as maps, so there is no record to compare.

@@ -16,6 +16,9 @@ import picocli.CommandLine.Option;
     ListTopicsCommand.class,
     ShowTopicCommand.class,
     PeekTopicCommand.class,
+    ProduceRecordsCommand.class,
+    ConsumeRecordsCommand.class,
+    TailRecordsCommand.class,
     CreateTopicCommand.class,
     UpdateTopicCommand.class,
     DeleteTopicCommand.class

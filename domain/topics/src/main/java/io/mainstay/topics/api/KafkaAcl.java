@@ -1,6 +1,12 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.QualifiedName;
+
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
+import java.util.Set;
 
 /// An access control entry for topics, consumer groups or transactional ids. The numeric codes are
 /// those of Kafka's protocol.
@@ -46,6 +52,9 @@ public record KafkaAcl(
     public static final String ANY = "*";
     public static final String ALL_USERS = "User:*";
 
+    private static final int MAX_CHARACTERS = 1_024;
+    private static final Set<Byte> RESOURCES = Set.of(TOPIC, GROUP, TRANSACTIONAL_ID);
+
     private static final Comparator<KafkaAcl> ORDER =
             Comparator.comparing(KafkaAcl::resource)
                     .thenComparing(KafkaAcl::name)
@@ -87,5 +96,34 @@ public record KafkaAcl(
                                 || operation == DELETE
                                 || operation == ALTER))
                 || (requested == DESCRIBE_CONFIGS && operation == ALTER_CONFIGS);
+    }
+
+    /// Returns an error message, or `null` if the ACL is valid. Rejects ACLs that could never take
+    /// effect, so that no operator relies on them.
+    public @Nullable String validate() {
+        if (!RESOURCES.contains(resource)) {
+            return "ACLs apply to topics, groups and transactional ids only; cluster-wide permissions come from user roles";
+        }
+        if (pattern != LITERAL && pattern != PREFIXED) {
+            return "Pattern type must be LITERAL or PREFIXED";
+        }
+        if (name.isEmpty() || name.length() > MAX_CHARACTERS) {
+            return "Resource name must have 1 to 1024 characters";
+        }
+        if (QualifiedName.isReserved(name)) {
+            return "Resource name must not start with U+0001";
+        }
+        if (!principal.matches("User:.{1,1024}")
+                || host.isEmpty()
+                || host.length() > MAX_CHARACTERS) {
+            return "Principal must be User:NAME or User:*, and host must be an address or *";
+        }
+        AclOperation known = AclOperation.fromCode(operation);
+        if (known == AclOperation.ANY || known == AclOperation.UNKNOWN) {
+            return "Operation must not be ANY or UNKNOWN";
+        }
+        return permission == ALLOW || permission == DENY
+                ? null
+                : "Permission type must be ALLOW or DENY";
     }
 }

@@ -29,13 +29,15 @@ public record RecordSearch(
     /// @param key the first bytes of the key, or `null` if there is none. Likewise `value`, where
     ///     `null` is a tombstone
     /// @param bytes the size of the whole value
+    /// @param truncated whether any part of the key, the value or the headers is missing
     public record RecordPreview(
             long offset,
             long timeMs,
             byte @Nullable [] key,
             byte @Nullable [] value,
             int bytes,
-            List<Header> headers) {}
+            List<Header> headers,
+            boolean truncated) {}
 
     public record Header(String name, byte @Nullable [] value) {}
 }

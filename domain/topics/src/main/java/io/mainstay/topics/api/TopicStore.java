@@ -141,6 +141,13 @@ public interface TopicStore {
     /// Browses a partition's records, for the admin API.
     CompletableFuture<RecordSearch.Result> search(RecordSearch search);
 
+    /// Reads a page of records, at any node. Fails if a selected partition cannot be read.
+    CompletableFuture<TopicScan.Result> scan(TopicScan scan);
+
+    /// Partitions, batches and appends records, at any node. Returns a result for each, in order.
+    /// After a failure, the later records of the same partition are rejected.
+    CompletableFuture<List<NewRecord.Result>> produce(TopicView topic, List<NewRecord> records);
+
     /// Deletes the records before an offset.
     ///
     /// @param before -1 deletes all records

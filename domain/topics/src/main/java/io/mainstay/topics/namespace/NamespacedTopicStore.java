@@ -4,12 +4,14 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.NamespaceLimits;
+import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -219,6 +221,17 @@ public final class NamespacedTopicStore implements TopicStore {
     @Override
     public long batchTimestamp(TopicView topic, int partition, long offset) {
         return cluster.batchTimestamp(topic, partition, offset);
+    }
+
+    @Override
+    public CompletableFuture<TopicScan.Result> scan(TopicScan scan) {
+        return cluster.scan(scan);
+    }
+
+    @Override
+    public CompletableFuture<List<NewRecord.Result>> produce(
+            TopicView topic, List<NewRecord> records) {
+        return cluster.produce(topic, records);
     }
 
     @Override

@@ -31,4 +31,9 @@ public record TopicNamespace(
                 .filter(topic -> !TopicQuota.isInternal(topic.name()))
                 .toList();
     }
+
+    /// Returns whether only the coordinators write to a topic.
+    public static boolean isInternal(String topic) {
+        return TopicQuota.isInternal(topic);
+    }
 }

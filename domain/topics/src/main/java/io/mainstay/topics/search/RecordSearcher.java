@@ -2,18 +2,16 @@ package io.mainstay.topics.search;
 
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
-import io.mainstay.topics.api.RecordSearch.Header;
 import io.mainstay.topics.api.RecordSearch.RecordPreview;
 import io.mainstay.topics.api.RecordSearch.Result;
+import io.mainstay.topics.api.RecordSelector;
 import io.mainstay.topics.batch.StoredBatchReader;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,7 +24,6 @@ public final class RecordSearcher {
     private static final int READ_BYTES = 1 << 20;
     private static final int MAX_READS = 32;
     private static final int MAX_HEADERS = 32;
-    private static final int MAX_HEADER_NAME_BYTES = 1 << 10;
 
     /// Bounds the time of a search in highly compressed batches.
     private static final int MAX_SCANNED_BYTES = 256 << 20;
@@ -34,6 +31,7 @@ public final class RecordSearcher {
     private final Source source;
     private final RecordSearch request;
     private final Executor workers;
+    private final RecordMatcher matcher;
     private final List<RecordPreview> found = new ArrayList<>();
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private long next;
@@ -54,6 +52,10 @@ public final class RecordSearcher {
         this.source = source;
         this.request = request;
         this.workers = workers;
+        this.matcher =
+                new RecordMatcher(
+                        new RecordSelector(
+                                request.key(), "", request.maxFieldBytes(), MAX_HEADERS));
         this.next = request.offset();
     }
 
@@ -153,40 +155,7 @@ public final class RecordSearcher {
                 || (request.sinceMs() >= 0 && record.timestamp() < request.sinceMs())) {
             return false;
         }
-        int maxBytes = request.maxFieldBytes();
-        int keyBytes = record.readLength();
-        byte[] wanted = request.key();
-        if (wanted != null
-                && (keyBytes != wanted.length
-                        || !Arrays.equals(record.readPrefix(keyBytes, keyBytes), wanted))) {
-            return false;
-        }
-        byte[] key =
-                wanted == null
-                        ? record.readPrefix(keyBytes, maxBytes)
-                        : Arrays.copyOf(wanted, Math.min(keyBytes, maxBytes));
-        int valueBytes = record.readLength();
-        byte[] value = record.readPrefix(valueBytes, maxBytes);
-        found.add(
-                new RecordPreview(
-                        record.offset(),
-                        record.timestamp(),
-                        key,
-                        value,
-                        Math.max(0, valueBytes),
-                        readHeaders(record)));
-        return true;
-    }
-
-    private List<Header> readHeaders(StoredBatchReader record) {
-        List<Header> headers = new ArrayList<>();
-        for (int left = Math.min(record.readLength(), MAX_HEADERS); left > 0; left--) {
-            byte[] name = record.readPrefix(record.readLength(), MAX_HEADER_NAME_BYTES);
-            headers.add(
-                    new Header(
-                            name == null ? "" : new String(name, StandardCharsets.UTF_8),
-                            record.readPrefix(record.readLength(), request.maxFieldBytes())));
-        }
-        return headers;
+        RecordPreview match = matcher.read(record);
+        return match != null && found.add(match);
     }
 }

@@ -14,12 +14,14 @@ import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -28,6 +30,7 @@ import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.search.RecordSearcher;
 import io.mainstay.topics.search.TimestampSearch;
+import io.mainstay.topics.search.TopicScanner;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.TopicsMachine;
 import io.mainstay.topics.view.BatchLocation;
@@ -430,6 +433,17 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         }
         List<BatchLocation> found = view.batches(offset, offset + 1, 1);
         return found.isEmpty() ? -1 : found.getFirst().maxTimestampMs();
+    }
+
+    @Override
+    public CompletableFuture<TopicScan.Result> scan(TopicScan scan) {
+        return new TopicScanner(this, scan, this::submit).start();
+    }
+
+    @Override
+    public CompletableFuture<List<NewRecord.Result>> produce(
+            TopicView topic, List<NewRecord> records) {
+        return new RecordProducer(this, topic, records, this::submit).start();
     }
 
     @Override

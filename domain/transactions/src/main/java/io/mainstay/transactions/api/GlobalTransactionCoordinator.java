@@ -119,6 +119,9 @@ public interface GlobalTransactionCoordinator {
     /// Reads a transaction linearizably, unlike [#findLocal].
     void read(String gid, Consumer<TransactionOutcome> done);
 
+    /// Reads the payloads and errors of a transaction's calls; empty if it does not exist.
+    CompletableFuture<Optional<CallHistory>> history(String gid);
+
     /// Executes an operator's request.
     void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done);
 

@@ -3,6 +3,7 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -175,6 +176,11 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     @Override
     public void read(String gid, Consumer<TransactionOutcome> done) {
         service.read(stored(gid), translating(done));
+    }
+
+    @Override
+    public CompletableFuture<Optional<CallHistory>> history(String gid) {
+        return service.lookup().history(stored(gid));
     }
 
     @Override

@@ -61,6 +61,7 @@ final class TransactionGroup {
                 .freeingMayOvertake()
                 .replies(ReplyCodecs.TRANSACTION)
                 .query(TransactionQueries.FIND)
+                .query(TransactionQueries.HISTORY)
                 .query(TransactionQueries.NEEDING_LOCKS)
                 .query(TransactionQueries.EXISTING)
                 .query(TransactionQueries.OPEN_COUNT)

@@ -5,6 +5,7 @@ import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
+import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.ReconciliationReport;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -57,6 +59,11 @@ record TransactionLookup(
 
     CompletableFuture<List<GlobalTransaction>> list(TransactionPage page) {
         return readAll(TransactionQueries.LIST, page).thenApply(page::merge);
+    }
+
+    CompletableFuture<Optional<CallHistory>> history(String gid) {
+        return service.read(groupOf(gid), TransactionQueries.HISTORY, gid)
+                .thenApply(found -> found.stream().findFirst());
     }
 
     CompletableFuture<Long> openCount(String namespace) {

@@ -6,10 +6,12 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.Query;
+import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
 import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
@@ -111,6 +113,16 @@ final class TransactionQueries {
                             machine.view().open().stream()
                                     .map(each -> nowMs - each.createdMs())
                                     .reduce(0L, Math::max));
+
+    /// Returns the call history of a gid, or nothing if the transaction does not exist.
+    static final Query<TransactionMachine, String, List<CallHistory>> HISTORY =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    20,
+                    TEXT,
+                    ReplyCodecs.listOf(
+                            TransactionQueries::writeHistory, TransactionQueries::readHistory),
+                    (machine, gid) -> machine.historyOf(gid).stream().toList());
 
     /// Returns the jobs of a namespace.
     static final Query<ScheduledJobMachine, String, List<ScheduledJob>> JOBS =
@@ -249,5 +261,27 @@ final class TransactionQueries {
             topics.add(new MessageTopic(name, version, subscribers));
         }
         return topics;
+    }
+
+    private static void writeHistory(TransactionWriter out, CallHistory history) {
+        out.branches(history.branches()).number(history.attempts().size());
+        for (CallHistory.Attempt each : history.attempts()) {
+            out.text(each.branch())
+                    .text(each.operation())
+                    .number(each.number())
+                    .number(each.atMs())
+                    .text(each.problem());
+        }
+    }
+
+    private static CallHistory readHistory(TransactionReader in) {
+        List<TransactionBranch> branches = in.branches();
+        List<CallHistory.Attempt> attempts = new ArrayList<>();
+        for (int left = in.count(5); left > 0; left--) {
+            attempts.add(
+                    new CallHistory.Attempt(
+                            in.text(), in.text(), (int) in.number(), in.number(), in.text()));
+        }
+        return new CallHistory(branches, attempts);
     }
 }

@@ -9,6 +9,8 @@ import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.CallHistory;
+import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
@@ -46,6 +48,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -74,6 +77,7 @@ public final class TransactionMachine
     private final LastValueInterner<TransactionPolicy> policies = new LastValueInterner<>();
     private final LastValueInterner<String> notes = new LastValueInterner<>();
     private final LastValueInterner<String> users = new LastValueInterner<>();
+    private CallHistoryBuffer history = new CallHistoryBuffer();
     private long lastNumber;
     private volatile int retained;
     private volatile long oldestEndMs = Long.MAX_VALUE;
@@ -385,9 +389,13 @@ public final class TransactionMachine
             return Applied.of(new NotFound());
         }
         TransactionTransition transition = new TransactionTransition(found, nowMs);
-        return transition.onCallResult(recorded.leg(), recorded.attempt(), recorded.result())
-                ? complete(transition)
-                : Applied.of(new Done(found));
+        if (!transition.onCallResult(recorded.leg(), recorded.attempt(), recorded.result())) {
+            return Applied.of(new Done(found));
+        }
+        if (recorded.result().kind() != CallResult.Kind.SUCCESS) {
+            history.onUnsuccessfulCall(recorded, nowMs);
+        }
+        return complete(transition);
     }
 
     private Applied<TransactionOutcome> fireTimers(long nowMs) {
@@ -436,6 +444,9 @@ public final class TransactionMachine
         if (old != null && old.dueMs() != Long.MAX_VALUE) {
             timers.remove(old.dueMs(), old.number());
         }
+        if (old != null && !old.hasEnded() && changed.hasEnded()) {
+            history.onEnded(old, changed.status());
+        }
         track(changed);
         if (transition.calls().isEmpty()) {
             return Applied.of(new Done(changed));
@@ -451,6 +462,11 @@ public final class TransactionMachine
         } else if (changed.dueMs() != Long.MAX_VALUE) {
             timers.add(new Timer(changed.dueMs(), changed.number(), 0));
         }
+    }
+
+    /// Returns the history of a transaction, if it exists. Apply thread only.
+    public Optional<CallHistory> historyOf(String gid) {
+        return Optional.ofNullable(find(gid)).map(history::of);
     }
 
     /// Returns the time of the next timer; [Long#MAX_VALUE] if there is none. Apply thread only.
@@ -504,6 +520,7 @@ public final class TransactionMachine
         List<GlobalTransaction> retained = new ArrayList<>();
         lastNumber = TransactionSnapshot.read(version, section, retained);
         view.clear();
+        history = new CallHistoryBuffer();
         retained.forEach(view::put);
         retained.sort(EndedTransactionQueue.ORDER);
         retained.forEach(this::track);

@@ -354,7 +354,7 @@ final class TransactionTransition {
         return old.branches().get(LegTable.branchOf(number));
     }
 
-    private BranchCall toBranchCall(int number) {
+    BranchCall toBranchCall(int number) {
         boolean isCheck = number == LegTable.CHECK;
         BranchLeg leg = legs.get(number);
         return new BranchCall(

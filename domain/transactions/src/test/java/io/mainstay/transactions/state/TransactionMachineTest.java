@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.StateMachine.Applied;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -169,6 +170,36 @@ class TransactionMachineTest {
         assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
         assertThat(transaction().reason()).isEqualTo("branch 02 failed: sold out");
         assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void historyOfARollbackOutlastsManySuccesses() {
+        apply(new Submit(saga(branch("01"))));
+        respond("01", BranchOperation.ACTION, NO_RESPONSE);
+        advanceTime(5_000);
+        respond("01", BranchOperation.ACTION, FAILURE);
+        respond("01", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        for (int i = 0; i < 1_000; i++) {
+            apply(
+                    new Submit(
+                            new TransactionDraft(
+                                    "s" + i,
+                                    TransactionMode.SAGA,
+                                    POLICY,
+                                    "",
+                                    "",
+                                    "",
+                                    List.of(branch("01")))));
+            respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        }
+        CallHistory history = machine.historyOf("g").orElseThrow();
+        assertThat(history.branches()).map(TransactionBranch::payload).containsExactly("{}");
+        assertThat(history.attempts())
+                .containsExactly(
+                        new CallHistory.Attempt("01", "action", 1, 1_000_000, "nobody there"),
+                        new CallHistory.Attempt("01", "action", 2, 1_005_000, "sold out"));
+        assertThat(machine.historyOf("s0").orElseThrow().branches()).isEmpty();
+        assertThat(machine.historyOf("s999").orElseThrow().branches()).hasSize(1);
     }
 
     @Test

@@ -1161,6 +1161,23 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/transactions/{gid}/history:
+    get:
+      tags: [transactions]
+      operationId: callHistory
+      summary: Returns the payloads and errors of a transaction's calls. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Gid"
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/CallHistory" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}:
     parameters:
       - $ref: "#/components/parameters/Namespace"
@@ -1392,6 +1409,8 @@ paths:
       tags: [messaging]
       operationId: putTopic
       summary: Creates a topic, or adds partitions to an existing topic and updates the given settings. Requires the OPERATOR role.
+      parameters:
+        - { name: If-None-Match, in: header, description: "With `*`, fails with 409 if the topic exists.", schema: { type: string } }
       requestBody:
         content:
           application/json:
@@ -1400,6 +1419,7 @@ paths:
               properties:
                 partitions: { type: integer, minimum: 1 }
                 replicationFactor: { type: integer, minimum: 1, maximum: 5, description: "Default 3. Raised to 1, 3 or 5, and to the cluster's minimum. It cannot be changed later." }
+                reset: { type: array, items: { type: string }, description: The settings that return to their defaults. }
                 settings: { type: object, additionalProperties: { type: string } }
       responses:
         "200":
@@ -1423,6 +1443,148 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/topics/{topic}/scan:
+    post:
+      tags: [messaging]
+      operationId: scanTopic
+      summary: Reads a page of records from all partitions, merged by timestamp, without changing the offset of any consumer. Requires the OPERATOR role.
+      parameters:
+        - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
+        - $ref: "#/components/parameters/Namespace"
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/TopicScan" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ScannedRecords" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/topics/{topic}/records:
+    post:
+      tags: [messaging]
+      operationId: produceRecords
+      summary: Produces records, as with `acks=all`. Check the outcome of each. Requires the OPERATOR role.
+      parameters:
+        - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
+        - $ref: "#/components/parameters/Namespace"
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/NewRecords" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ProducedRecords" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/topic-settings:
+    get:
+      tags: [messaging]
+      operationId: topicSettings
+      summary: Describes the settings that a topic can have. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/TopicSetting" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/acls:
+    get:
+      tags: [messaging]
+      operationId: kafkaAcls
+      summary: Lists the Kafka ACLs of a namespace. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+        - { name: topic, in: query, description: Returns only the ACLs that apply to this topic., schema: { type: string } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/KafkaAcl" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [messaging]
+      operationId: changeKafkaAcls
+      summary: Adds and removes Kafka ACLs atomically. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/KafkaAclChange" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/quotas:
+    get:
+      tags: [messaging]
+      operationId: clientQuotas
+      summary: Lists the quotas of Kafka clients, which apply in all namespaces. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ClientQuota" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    put:
+      tags: [messaging]
+      operationId: putClientQuota
+      summary: Replaces the quotas of a user, a client id or a pair. An omitted rate is removed. Requires the ADMIN role.
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/ClientQuota" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/topics/{topic}/partitions/{partition}/records:
     parameters:
@@ -2290,6 +2452,7 @@ paths:
     put:
       tags: [gateway]
       operationId: putRoute
+      parameters: [{ $ref: "#/components/parameters/IfRevision" }, { $ref: "#/components/parameters/OnlyNew" }]
       summary: Creates a route, or replaces the route with that id. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Route" } } }
@@ -2305,6 +2468,7 @@ paths:
     delete:
       tags: [gateway]
       operationId: deleteRoute
+      parameters: [{ $ref: "#/components/parameters/IfRevision" }]
       summary: Deletes a route. Requests in flight complete on the old route. Requires the OPERATOR role.
       responses:
         "200":
@@ -2378,6 +2542,55 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/gateway/routes/{route}/preview:
+    post:
+      tags: [gateway]
+      operationId: previewRoute
+      summary: Validates a route and compares it with the stored one, without changing anything. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/Route"
+        - $ref: "#/components/parameters/RouteNamespace"
+        - $ref: "#/components/parameters/IfRevision"
+        - $ref: "#/components/parameters/OnlyNew"
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/Route" } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RoutePreview" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "412": { $ref: "#/components/responses/Exists" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/gateway/versions/{revision}/diff:
+    get:
+      tags: [gateway]
+      operationId: routeDiff
+      summary: Lists the parts in which a version differs from another. Requires the VIEWER role.
+      parameters:
+        - { name: revision, in: path, required: true, schema: { type: integer } }
+        - { name: from, in: query, description: "The revision to compare with; by default, the previous one.", schema: { type: integer } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RouteDiff" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/gateway/versions:
     get:
       tags: [gateway]
@@ -2409,6 +2622,7 @@ paths:
       summary: Restores the routes of an earlier revision, in all namespaces. Requires the OPERATOR role, without a binding to namespaces.
       parameters:
         - { name: revision, in: path, required: true, schema: { type: integer } }
+        - { name: ifRevision, in: query, description: Fails with 409 unless this is still the current revision., schema: { type: integer } }
       responses:
         "200":
           description: Success.
@@ -3235,6 +3449,7 @@ components:
         `default`, all namespaces that the caller can access.
       schema: { type: string, maxLength: 64 }
     Route: { name: route, in: path, required: true, schema: { type: string } }
+    IfRevision: { name: ifRevision, in: query, description: "Fails with 409 unless the route is as it was in this revision, which must be among the last 20.", schema: { type: integer } }
     Exchange: { name: exchange, in: path, required: true, schema: { type: string } }
     Policy: { name: policy, in: path, required: true, schema: { type: string } }
     Queue: { name: queue, in: path, required: true, schema: { type: string } }
@@ -3564,7 +3779,7 @@ components:
       required: [group, from, to, phase, bytes, percent]
       properties:
         group: { type: string }
-        from: { type: array, items: { type: integer }, description: The nodes that give up their replica. }
+        from: { type: array, items: { type: integer }, description: The nodes from which the replica is removed. }
         to: { type: array, items: { type: integer }, description: The nodes whose new replica is not a voter yet. }
         phase: { enum: [copying, promoting, demoting, deleting], description: "The new replica copies the data and becomes a voter. Then the old one stops voting and is deleted." }
         bytes: { type: integer, description: The size of one replica. }
@@ -4200,6 +4415,31 @@ components:
         nextMs: { type: integer }
         endedMs: { type: integer }
         problem: { type: string }
+    CallHistory:
+      description: "The details of calls. Earlier attempts, and the payloads of ended transactions, come from a bounded buffer in memory."
+      type: object
+      required: [attempts]
+      properties:
+        payloads: { type: array, items: { $ref: "#/components/schemas/BranchPayload" }, description: "Absent without the OPERATOR role; empty if no longer retained." }
+        attempts: { type: array, items: { $ref: "#/components/schemas/CallAttempt" }, description: "The last 200, oldest first." }
+    BranchPayload:
+      description: "The payload of a branch's calls."
+      type: object
+      required: [branch, payload, encoding]
+      properties:
+        branch: { type: string }
+        payload: { type: string }
+        encoding: { type: string, enum: [text, base64] }
+    CallAttempt:
+      description: "A call that failed or had no result."
+      type: object
+      required: [branch, op, attempt, atMs, problem]
+      properties:
+        branch: { type: string }
+        op: { type: string }
+        attempt: { type: integer }
+        atMs: { type: integer, description: "The time at which it ended." }
+        problem: { type: string }
     OperatorAction:
       description: An action of an operator on a transaction.
       type: object
@@ -4253,6 +4493,123 @@ components:
         start: { type: [integer, "null"] }
         end: { type: [integer, "null"] }
         bytes: { type: [integer, "null"] }
+    TopicScan:
+      description: "A request for a page of records. For the next page, repeat it with `cursor` instead of `from`."
+      type: object
+      properties:
+        from: { type: string, description: "`earliest`, `latest`, an offset or a time. Default: `earliest`, or `latest` with `backward`." }
+        cursor: { type: string, description: "The `cursor` or `endCursor` of an earlier response, from any node." }
+        follow: { type: boolean, description: "Extends the cursor to the records and partitions that were added since. With `backward`, use it only on an `endCursor`." }
+        backward: { type: boolean, description: "Returns the records before the position, newest first." }
+        partition: { type: integer, description: "Default: all." }
+        key: { type: string, description: "The exact key." }
+        keyEncoding: { type: string, enum: [text, base64] }
+        contains: { type: string, description: "Text in the key, the value or a header. ASCII case is ignored." }
+        uncommitted: { type: boolean, description: "Includes the records of open and aborted transactions." }
+        count: { type: integer, description: "Max number of records, up to 1000. Default 50." }
+        bodyBytes: { type: integer, description: "Max bytes of each key and value, up to 4 MiB. Default 16 KiB." }
+    ScannedRecords:
+      description: "A page of records. The work per request is limited, so it may be short or empty although offsets remain."
+      type: object
+      required: [items, cursor, endCursor, remaining, deleted]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/ScannedRecord" } }
+        cursor: { type: string, description: "Continues after this page." }
+        endCursor: { type: string, description: "The current end of the topic, from which to follow." }
+        remaining: { type: integer, description: "Offsets that are still to be scanned; 0 at the end." }
+        deleted: { type: integer, description: "Offsets that were deleted before the scan reached them." }
+    ScannedRecord:
+      description: "A record with its position."
+      type: object
+      required: [partition, offset, timeMs, key, keyEncoding, payload, encoding, headers, bytes, truncated]
+      properties:
+        partition: { type: integer }
+        offset: { type: integer }
+        timeMs: { type: integer }
+        key: { type: [string, "null"] }
+        keyEncoding: { type: string, enum: [text, base64] }
+        payload: { type: [string, "null"], description: "Null for a tombstone." }
+        encoding: { type: string, enum: [text, base64] }
+        headers: { type: array, items: { $ref: "#/components/schemas/RecordHeader" } }
+        bytes: { type: integer, description: "Size of the whole value." }
+        truncated: { type: boolean, description: "Whether a part of the key, the value or the headers is missing." }
+    RecordHeader:
+      description: "A header of a record. Names may repeat."
+      type: object
+      required: [name, value, encoding]
+      properties:
+        name: { type: string }
+        value: { type: [string, "null"] }
+        encoding: { type: string, enum: [text, base64] }
+    NewRecords:
+      description: "Up to 1000 records, in a request of up to 8 MiB."
+      type: object
+      required: [records]
+      properties:
+        records: { type: array, items: { $ref: "#/components/schemas/NewRecord" } }
+    NewRecord:
+      description: "A record to produce."
+      type: object
+      required: [payload]
+      properties:
+        partition: { type: integer, description: "Default: by the murmur2 hash of the key, as in Kafka's Java producer." }
+        timeMs: { type: integer, description: "Default: now." }
+        key: { type: [string, "null"] }
+        keyEncoding: { type: string, enum: [text, base64] }
+        payload: { type: [string, "null"], description: "Null for a tombstone." }
+        encoding: { type: string, enum: [text, base64] }
+        headers: { type: array, items: { $ref: "#/components/schemas/RecordHeader" } }
+    ProducedRecords:
+      description: "The outcomes, in the order of the request. After a failure, the later records of that partition are rejected."
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/ProducedRecord" } }
+    ProducedRecord:
+      description: "The outcome of producing a record."
+      type: object
+      required: [partition, outcome]
+      properties:
+        partition: { type: integer }
+        outcome: { type: string, enum: [stored, rejected, unknown], description: "With `unknown`, the record may have been stored." }
+        offset: { type: integer }
+        error: { type: string }
+    TopicSetting:
+      description: "The description of a topic setting."
+      type: object
+      required: [name, defaultValue, choices, description]
+      properties:
+        name: { type: string }
+        defaultValue: { type: string }
+        choices: { type: array, items: { type: string } }
+        description: { type: string }
+    KafkaAcl:
+      description: "A Kafka ACL."
+      type: object
+      required: [resource, pattern, name, principal, host, operation, permission]
+      properties:
+        resource: { type: string, description: "`topic`, `group` or `transactional_id`." }
+        pattern: { type: string, description: "`literal` or `prefixed`." }
+        name: { type: string, description: "A name, a prefix, or `*`." }
+        principal: { type: string, description: "`User:NAME` or `User:*`." }
+        host: { type: string, description: "An address or `*`." }
+        operation: { type: string, description: "Such as `all`, `read`, `write` or `alter_configs`." }
+        permission: { type: string, description: "`allow` or `deny`." }
+    KafkaAclChange:
+      description: "Up to 100 ACLs to add, and 100 to remove."
+      type: object
+      properties:
+        add: { type: array, items: { $ref: "#/components/schemas/KafkaAcl" } }
+        remove: { type: array, items: { $ref: "#/components/schemas/KafkaAcl" } }
+    ClientQuota:
+      description: "The quotas of a user, a client id or a pair, per node."
+      type: object
+      properties:
+        user: { type: string, description: "Empty for the default of all users." }
+        client: { type: string, description: "Empty for the default of all client ids." }
+        producerByteRate: { type: number }
+        consumerByteRate: { type: number }
+        requestPercentage: { type: number }
     TopicRecords:
       description: Records of a partition.
       type: object
@@ -4691,6 +5048,21 @@ components:
         name: { type: string }
         args: { type: object, additionalProperties: { type: string }, description: "The arguments in order. Positional ones are named `_genkey_0`, `_genkey_1` and so on." }
         redacted: { type: boolean, description: "Present if values are replaced with `***`, for a user who may not change routes. A request with this field is rejected." }
+    RouteDiff:
+      description: "A route, the default filters, the settings or the declaration order, as lines for display."
+      type: object
+      required: [name, before, after]
+      properties:
+        name: { type: string }
+        before: { type: array, items: { type: string } }
+        after: { type: array, items: { type: string } }
+    RoutePreview:
+      description: "The validation errors and the effect of a change to a route."
+      type: object
+      required: [problems, diff]
+      properties:
+        problems: { type: array, items: { type: string } }
+        diff: { $ref: "#/components/schemas/RouteDiff" }
     RouteVersion:
       description: A version of the gateway routes.
       type: object

@@ -3,7 +3,6 @@ package io.mainstay.head.kafka;
 import static java.util.stream.Collectors.joining;
 
 import io.mainstay.access.api.AuditLog;
-import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 
@@ -37,10 +36,7 @@ import java.util.TreeSet;
 /// [KafkaAclAuthorizer] enforces the ACLs.
 record AclCalls(AclStore acls) {
 
-    private static final int MAX_CHARACTERS = 1_024;
     private static final int MAX_AUDITED_ACLS = 10;
-    private static final Set<Byte> RESOURCES =
-            Set.of(KafkaAcl.TOPIC, KafkaAcl.GROUP, KafkaAcl.TRANSACTIONAL_ID);
 
     void create(KafkaCall call) {
         CreateAclsResponseData response = new CreateAclsResponseData();
@@ -55,7 +51,7 @@ record AclCalls(AclStore acls) {
                             creation.host(),
                             creation.operation(),
                             creation.permissionType());
-            String error = validate(acl);
+            String error = acl.validate();
             response.results().add(new AclCreationResult());
             if (error == null) {
                 added.add(acl);
@@ -99,35 +95,6 @@ record AclCalls(AclStore acls) {
                 call.context().principal().getName(),
                 "%s %d ACLs (%s)".formatted(action, acls.size(), names),
                 problem.isEmpty() ? "done" : "not done");
-    }
-
-    /// Returns an error message, or `null` if the ACL is valid. Rejects ACLs that could never take
-    /// effect, so that no operator relies on them.
-    private static @Nullable String validate(KafkaAcl acl) {
-        if (!RESOURCES.contains(acl.resource())) {
-            return "ACLs apply to topics, groups and transactional ids only; cluster-wide permissions come from user roles";
-        }
-        if (acl.pattern() != KafkaAcl.LITERAL && acl.pattern() != KafkaAcl.PREFIXED) {
-            return "Pattern type must be LITERAL or PREFIXED";
-        }
-        if (acl.name().isEmpty() || acl.name().length() > MAX_CHARACTERS) {
-            return "Resource name must have 1 to 1024 characters";
-        }
-        if (QualifiedName.isReserved(acl.name())) {
-            return "Resource name must not start with U+0001";
-        }
-        if (!acl.principal().matches("User:.{1,1024}")
-                || acl.host().isEmpty()
-                || acl.host().length() > MAX_CHARACTERS) {
-            return "Principal must be User:NAME or User:*, and host must be an address or *";
-        }
-        AclOperation operation = AclOperation.fromCode(acl.operation());
-        if (operation == AclOperation.ANY || operation == AclOperation.UNKNOWN) {
-            return "Operation must not be ANY or UNKNOWN";
-        }
-        return acl.permission() == KafkaAcl.ALLOW || acl.permission() == KafkaAcl.DENY
-                ? null
-                : "Permission type must be ALLOW or DENY";
     }
 
     void describe(KafkaCall call) {

@@ -1,7 +1,6 @@
 package io.mainstay.head.http.gateway;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.gateway.api.Gateway;
@@ -37,7 +36,6 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +51,7 @@ final class GatewayCalls {
     private static final String ROUTES = "/api/v1/gateway/routes";
     private static final String ROUTE = ROUTES + "/{route}";
     private static final String VERSIONS = "/api/v1/gateway/versions";
-    private static final int MAX_ROUTE_BYTES = 64 << 10;
+    static final int MAX_ROUTE_BYTES = 64 << 10;
 
     private final @Nullable Gateway gateway;
     private final ServiceRegistry registry;
@@ -95,13 +93,19 @@ final class GatewayCalls {
                         ROUTE,
                         RouteScope.permission(Action.OPERATE),
                         ResponseType.of(ChangedRoutesJson.class),
-                        GatewayCalls::put),
+                        RouteEditCalls::put),
+                route(
+                        HttpMethod.POST,
+                        ROUTE + "/preview",
+                        RouteScope.permission(Action.OPERATE),
+                        ResponseType.of(RoutePreviewJson.class),
+                        RouteEditCalls::preview),
                 route(
                         HttpMethod.DELETE,
                         ROUTE,
                         RouteScope.permission(Action.OPERATE),
                         ResponseType.of(ChangedRoutesJson.class),
-                        GatewayCalls::delete),
+                        RouteEditCalls::delete),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/import",
@@ -125,13 +129,19 @@ final class GatewayCalls {
                         VERSIONS,
                         AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.pageOf(RouteVersionJson.class),
-                        GatewayCalls::listVersions),
+                        RouteVersionCalls::listVersions),
+                route(
+                        HttpMethod.GET,
+                        VERSIONS + "/{revision}/diff",
+                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
+                        ResponseType.pageOf(RouteDiffJson.class),
+                        RouteVersionCalls::diff),
                 route(
                         HttpMethod.POST,
                         VERSIONS + "/{revision}",
                         AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
                         ResponseType.of(ChangedRoutesJson.class),
-                        GatewayCalls::restore));
+                        RouteVersionCalls::restore));
     }
 
     private AdminRoute route(
@@ -180,50 +190,13 @@ final class GatewayCalls {
                                         404, "no-route", "no route targets lb://" + service, ""));
     }
 
-    private static ChangeInfo change(AdminRequest request, String description, String digest) {
+    static ChangeInfo change(AdminRequest request, String description, String digest) {
         return new ChangeInfo(request.principal().name(), description, digest);
-    }
-
-    private static void put(AdminRequest request, Gateway gateway) throws BadRequestException {
-        String id = request.pathParam(0);
-        RouteScope scope = RouteScope.of(request);
-        String description = "route " + id;
-        request.readBody(
-                MAX_ROUTE_BYTES,
-                body -> {
-                    RouteDefinition route = scope.adopt(GatewayBodyParser.parseRoute(id, body));
-                    PlanVersion base = gateway.versions().getLast();
-                    ChangeInfo change = change(request, description, "");
-                    offLoop(
-                            request,
-                            () -> {
-                                RoutePlan next = withRoute(base.plan(), route);
-                                RouteNamespaceGuard.checkRoutes(scope, base.plan(), List.of(route));
-                                RouteNamespaceGuard.checkQuotas(
-                                        request.access(), base.plan(), next);
-                                // The checks hold only for the version that they have read.
-                                return scope.isWholePlan()
-                                        ? gateway.put(route, change)
-                                        : gateway.replace(next, base.revision(), change);
-                            },
-                            outcome -> respond(request, outcome, description, List.of()));
-                });
-    }
-
-    private static RoutePlan withRoute(RoutePlan plan, RouteDefinition route) {
-        List<RouteDefinition> routes = new ArrayList<>(plan.routes());
-        int index = routes.stream().map(RouteDefinition::id).toList().indexOf(route.id());
-        if (index < 0) {
-            routes.add(route);
-        } else {
-            routes.set(index, route);
-        }
-        return new RoutePlan(plan.defaultFilters(), plan.settings(), routes);
     }
 
     /// Runs work on up to 10,000 routes, which is too slow for an event loop. Then calls `done` on
     /// the loop, or responds with the failure.
-    private static <T> void offLoop(AdminRequest request, Callable<T> work, Consumer<T> done) {
+    static <T> void offLoop(AdminRequest request, Callable<T> work, Consumer<T> done) {
         Vertx.currentContext()
                 .owner()
                 .executeBlocking(work, false)
@@ -236,73 +209,6 @@ final class GatewayCalls {
                                 request.respondError(500, "fault", String.valueOf(failure), "");
                             }
                         });
-    }
-
-    private static void delete(AdminRequest request, Gateway gateway) throws BadRequestException {
-        String id = request.pathParam(0);
-        RouteScope scope = RouteScope.of(request);
-        if (!scope.isWholePlan()
-                && gateway.versions().getLast().plan().routes().stream()
-                        .noneMatch(route -> route.id().equals(id) && scope.includes(route))) {
-            respondRejected(
-                    request,
-                    404,
-                    GatewayOutcome.Reason.NOT_FOUND.name(),
-                    List.of("There is no route '" + id + "'"));
-            return;
-        }
-        String description = "removal of route " + id;
-        respond(
-                request,
-                gateway.remove(id, change(request, description, "")),
-                description,
-                List.of());
-    }
-
-    /// A bound user sees only the versions that it created: descriptions name routes.
-    private static void listVersions(AdminRequest request, Gateway gateway) {
-        Principal caller = request.principal();
-        List<RouteVersionJson> items =
-                gateway.versions().reversed().stream()
-                        .filter(version -> version.revision() > 0)
-                        .filter(
-                                version ->
-                                        !caller.isBound() || version.author().equals(caller.name()))
-                        .map(RouteVersionJson::of)
-                        .toList();
-        ListPager.of(RouteVersionJson.class, RouteVersionJson::what).respond(request, items);
-    }
-
-    private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
-        if (request.principal().isBound()) {
-            request.denyByAcl("roll back the routes of all namespaces");
-            return;
-        }
-        String text = request.pathParam(0);
-        if (!text.matches("\\d{1,18}")) {
-            throw new BadRequestException(
-                    "revision", "revision has an invalid value: '" + text + "'", "a number");
-        }
-        long revision = Long.parseLong(text);
-        PlanVersion target =
-                gateway.versions().stream()
-                        .filter(version -> version.revision() == revision)
-                        .findFirst()
-                        .orElse(null);
-        String description = "rollback to revision " + text;
-        offLoop(
-                request,
-                () -> {
-                    // This replica may lag, so a version that it lacks could still be restored.
-                    if (target != null) {
-                        RouteNamespaceGuard.checkQuotas(
-                                request.access(),
-                                gateway.versions().getLast().plan(),
-                                target.plan());
-                    }
-                    return gateway.restore(revision, change(request, description, ""));
-                },
-                outcome -> respond(request, outcome, description, List.of()));
     }
 
     /// Imports the route file in the request body. Query parameters: `file` (its name, for error
@@ -404,7 +310,7 @@ final class GatewayCalls {
         return remarks.stream().map(remark -> remark.format(name)).toList();
     }
 
-    private static void respond(
+    static void respond(
             AdminRequest request,
             CompletableFuture<GatewayOutcome> outcome,
             String description,
@@ -445,7 +351,7 @@ final class GatewayCalls {
         };
     }
 
-    private static void respondRejected(
+    static void respondRejected(
             AdminRequest request, int status, String code, List<String> problems) {
         String more = problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "";
         request.respondError(status, new ErrorJson(code, problems.getFirst() + more, "", problems));

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// An admin API request that has been authenticated and routed. Confined to the connection's event
@@ -203,5 +204,29 @@ public record AdminRequest(
     public <T> Consumer<T> onLoop(Consumer<T> callback) {
         Context loop = Vertx.currentContext();
         return outcome -> loop.runOnContext(ignored -> callback.accept(outcome));
+    }
+
+    /// Calls `then` on the connection's event loop, or responds with 503 if the future fails.
+    public <T> void whenDone(CompletableFuture<T> future, Consumer<T> then) {
+        Consumer<Runnable> loop = onLoop(Runnable::run);
+        var _ =
+                future.whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                then.accept(value);
+                            } else {
+                                respondError(
+                                        503,
+                                        "UNAVAILABLE",
+                                        messageOf(failure),
+                                        "a retry of the same request");
+                            }
+                        },
+                        loop::accept);
+    }
+
+    private static String messageOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? String.valueOf(failure.getMessage()) : messageOf(cause);
     }
 }

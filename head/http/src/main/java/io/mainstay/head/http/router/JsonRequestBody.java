@@ -102,9 +102,14 @@ public final class JsonRequestBody {
 
     /// Returns 0 if the field is absent.
     public long longValue(String name, long min, long max) throws BadRequestException {
+        return longValue(name, min, max, 0);
+    }
+
+    public long longValue(String name, long min, long max, long defaultValue)
+            throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {
-            return 0;
+            return defaultValue;
         }
         if (!value.isIntegralNumber()
                 || !value.canConvertToLong()
@@ -250,5 +255,23 @@ public final class JsonRequestBody {
             objects.add(new JsonRequestBody(object));
         }
         return objects;
+    }
+
+    /// Returns whether the field is present, even as `null`.
+    public boolean has(String name) {
+        return object.has(name);
+    }
+
+    /// Returns `null` if the field is absent.
+    public @Nullable Double positiveNumber(String name) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return null;
+        }
+        double number = value.isNumber() ? value.numberValue().doubleValue() : 0;
+        if (number <= 0 || !Double.isFinite(number)) {
+            throw invalidValue(name, value, "a number above 0");
+        }
+        return number;
     }
 }

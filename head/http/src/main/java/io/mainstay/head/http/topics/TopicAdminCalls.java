@@ -6,6 +6,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
@@ -167,7 +168,7 @@ final class TopicAdminCalls {
         }
     }
 
-    private static void withTopic(AdminRequest request, TopicStore logs, Consumer<TopicView> then) {
+    static void withTopic(AdminRequest request, TopicStore logs, Consumer<TopicView> then) {
         findTopic(
                 request,
                 logs,
@@ -222,16 +223,17 @@ final class TopicAdminCalls {
                 body -> {
                     int partitions = body.intValue("partitions", 1, Integer.MAX_VALUE, 0);
                     Map<String, String> settings = body.stringMap("settings");
+                    Map<String, @Nullable String> changes = withResets(settings, body);
                     int factor = body.intValue("replicationFactor", 1, MAX_FACTOR, 0);
                     body.rejectUnknownFields();
                     String name = request.pathParam(0);
-                    TopicView existing = logs.topics().topic(name);
+                    TopicView existing = request.isCreateOnly() ? null : logs.topics().topic(name);
                     if (!authorizePut(
                             request,
                             new KafkaAclGuard(namespace.acls()),
                             existing,
                             partitions,
-                            settings)) {
+                            changes)) {
                         return;
                     }
                     if (existing != null && factor != 0) {
@@ -248,11 +250,28 @@ final class TopicAdminCalls {
                                 request,
                                 namespace,
                                 new TopicChange.Grow(name, partitions),
-                                () -> configure(request, namespace, name, settings));
+                                () -> configure(request, namespace, name, changes));
                     } else {
-                        configure(request, namespace, name, settings);
+                        configure(request, namespace, name, changes);
                     }
                 });
+    }
+
+    /// Adds the settings that the request resets to their defaults, as `null`.
+    private static Map<String, @Nullable String> withResets(
+            Map<String, String> settings, JsonRequestBody body) throws BadRequestException {
+        Map<String, @Nullable String> changes = new TreeMap<>(settings);
+        List<String> reset = body.stringList("reset");
+        for (String key : reset == null ? List.<String>of() : reset) {
+            if (TopicSetting.of(key) == null || settings.containsKey(key)) {
+                throw new BadRequestException(
+                        "reset",
+                        "cannot reset '" + key + "'",
+                        "topic settings that the request does not set");
+            }
+            changes.put(key, null);
+        }
+        return changes;
     }
 
     private static void requireFactor(ReplicationStatus replication, TopicView topic, int requested)
@@ -272,7 +291,7 @@ final class TopicAdminCalls {
             KafkaAclGuard acls,
             @Nullable TopicView existing,
             int partitions,
-            Map<String, String> settings) {
+            Map<String, @Nullable String> settings) {
         String name = request.pathParam(0);
         if (existing == null) {
             return acls.authorizeTopic(request, KafkaAcl.CREATE, "create", name);
@@ -297,7 +316,7 @@ final class TopicAdminCalls {
             AdminRequest request,
             TopicNamespace namespace,
             String name,
-            Map<String, String> settings) {
+            Map<String, @Nullable String> settings) {
         change(request, namespace, new TopicChange.Configure(name, new TreeMap<>(settings)));
     }
 

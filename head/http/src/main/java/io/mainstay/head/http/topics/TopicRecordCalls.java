@@ -108,7 +108,8 @@ final class TopicRecordCalls {
         };
     }
 
-    private static long parseSinceMs(String from) throws BadRequestException {
+    /// Returns -1 if `from` is not a time.
+    static long parseSinceMs(String from) throws BadRequestException {
         if (from.equals("earliest") || from.equals("latest") || from.matches("\\d{1,18}")) {
             return -1;
         }
@@ -138,12 +139,7 @@ final class TopicRecordCalls {
         byte[] key = record.key();
         byte[] value = record.value();
         boolean truncated = value != null && value.length < record.bytes();
-        String text =
-                value == null ? "" : PayloadText.decodeUtf8(ByteBuffer.wrap(value), truncated);
-        String payload =
-                value == null
-                        ? null
-                        : text == null ? PayloadText.base64(ByteBuffer.wrap(value)) : text;
+        RecordField payload = RecordField.of(value, truncated);
         Map<String, @Nullable String> headers = new LinkedHashMap<>();
         for (RecordSearch.Header header : record.headers()) {
             byte[] headerValue = header.value();
@@ -154,8 +150,8 @@ final class TopicRecordCalls {
                 record.timeMs(),
                 key == null ? null : textOrHex(key),
                 record.bytes(),
-                payload,
-                text == null ? "base64" : "text",
+                payload.value(),
+                payload.encoding(),
                 truncated,
                 headers);
     }

@@ -1,8 +1,12 @@
 package io.mainstay.head.http.topics;
 
 import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.namespace.TopicNamespaces;
+import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +20,17 @@ public final class TopicRoutes {
         TopicNamespaces namespaces = context.find(TopicNamespaces.class);
         List<AdminRoute> routes = new ArrayList<>(TopicAdminCalls.routes(namespaces));
         routes.addAll(ConsumerGroupAdminCalls.routes(namespaces));
+        routes.addAll(new TopicDataCalls(context.clock()).routes(namespaces));
+        routes.addAll(KafkaAccessCalls.routes(namespaces, context));
+        routes.add(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/messaging/topic-settings",
+                        AdminPermission.MONITOR_CLUSTER,
+                        ResponseType.pageOf(TopicSettingJson.class),
+                        request ->
+                                ListPager.of(TopicSettingJson.class, TopicSettingJson::name)
+                                        .respond(request, TopicSettingJson.all())));
         return routes;
     }
 }

@@ -80,8 +80,7 @@ record JobCalls(
     }
 
     private static void list(JobScheduler service, AdminRequest request) {
-        TransactionRoutes.whenRead(
-                request,
+        request.whenDone(
                 service.all(),
                 jobs ->
                         ListPager.of(JobJson.class, JobJson::name)

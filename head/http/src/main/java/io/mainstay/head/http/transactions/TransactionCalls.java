@@ -1,6 +1,8 @@
 package io.mainstay.head.http.transactions;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -71,6 +73,13 @@ final class TransactionCalls {
                                 Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionJson.class),
                         this::show),
+                route(
+                        HttpMethod.GET,
+                        "/{gid}/history",
+                        AdminPermission.inRequestedNamespace(
+                                Action.MONITOR, ResourceType.TRANSACTION),
+                        ResponseType.of(CallHistoryJson.class),
+                        TransactionCalls::showHistory),
                 operationRoute(OperatorAction.RETRY),
                 operationRoute(OperatorAction.COMPENSATE),
                 operationRoute(OperatorAction.SKIP),
@@ -133,8 +142,7 @@ final class TransactionCalls {
             filter = filter.withState(state.state);
         }
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
-        TransactionRoutes.whenRead(
-                request,
+        request.whenDone(
                 service.list(filter, parseCursor(request.query("after", "")), limit),
                 found -> respondWithPage(request, found, limit));
     }
@@ -152,10 +160,8 @@ final class TransactionCalls {
 
     private static void listDiscrepancies(
             GlobalTransactionCoordinator service, AdminRequest request) {
-        TransactionRoutes.whenRead(
-                request,
-                service.discrepancies(),
-                found -> respondWithDiscrepancies(request, found));
+        request.whenDone(
+                service.discrepancies(), found -> respondWithDiscrepancies(request, found));
     }
 
     private static void respondWithDiscrepancies(
@@ -225,6 +231,26 @@ final class TransactionCalls {
 
     private void show(GlobalTransactionCoordinator service, AdminRequest request) {
         service.read(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
+    }
+
+    /// Payloads are application data, so they need the role that may read messages.
+    private static void showHistory(GlobalTransactionCoordinator service, AdminRequest request)
+            throws BadRequestException {
+        String gid = request.pathParam(0);
+        boolean withPayloads =
+                Authorizer.isAllowed(
+                        request.principal(),
+                        Action.OPERATE,
+                        new Resource(ResourceType.TRANSACTION, request.namespace(), gid));
+        request.whenDone(
+                service.history(gid),
+                found -> {
+                    if (found.isPresent()) {
+                        request.respond(200, CallHistoryJson.of(found.get(), withPayloads));
+                    } else {
+                        respondNotFound(request);
+                    }
+                });
     }
 
     private static void respondNotFound(AdminRequest request) {

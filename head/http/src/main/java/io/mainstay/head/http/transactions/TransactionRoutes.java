@@ -8,8 +8,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /// Declares the admin API routes for transactions and jobs.
 public final class TransactionRoutes {
@@ -27,24 +25,5 @@ public final class TransactionRoutes {
 
     static void rejectAbsent(AdminRequest request, String resource) {
         request.respondError(503, resource, resource + " are not available on this node", "");
-    }
-
-    /// Calls `onRead` on the request's event loop, or responds with 503 if the read fails.
-    static <T> void whenRead(AdminRequest request, CompletableFuture<T> read, Consumer<T> onRead) {
-        Consumer<Runnable> loop = request.onLoop(Runnable::run);
-        var _ =
-                read.whenCompleteAsync(
-                        (value, failure) -> {
-                            if (failure == null) {
-                                onRead.accept(value);
-                            } else {
-                                request.respondError(
-                                        503,
-                                        "UNAVAILABLE",
-                                        GlobalTransactionCoordinator.messageOf(failure),
-                                        "a retry of the same request");
-                            }
-                        },
-                        loop::accept);
     }
 }
