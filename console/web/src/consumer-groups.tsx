@@ -2,13 +2,16 @@ import { useRef, useState } from "preact/hooks";
 import { link, linkBack } from "./hash-router";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { count, pluralize } from "./format";
+import { ago, count } from "./format";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { SortableHeading, Pager, pageOf, useListControls, useScrollToTop } from "./paging";
+import { pageOf, useListControls, useScrollToTop } from "./paging";
 import { Plot } from "./plot";
 import { perSecond } from "./queues";
-import { Search, onRowKeyDown } from "./search";
+import type { CommittedOffset } from "./api/schema";
+import { type Column, DataTable, PolledList, RowLink } from "./data-table";
+import { ResourceHeading } from "./page-parts";
+import { recordLink } from "./records";
 import { useRateSamples } from "./rate-samples";
 import { plainText, Text } from "./text";
 import { StatusMessage } from "./status-message";
@@ -16,64 +19,36 @@ import { type Group as GroupSummary, type GroupDetails, type Reset, topicApi } f
 
 const POLL_INTERVAL_MS = 2_000;
 
-const ORDERS = {
-  name: (each: GroupSummary) => each.name,
-  state: (each: GroupSummary) => each.state,
-  protocol: (each: GroupSummary) => each.protocol,
-};
+/** A time lag from which a consumer is highlighted. */
+const HIGH_LAG_MS = 60_000;
 
-export function Groups() {
-  const list = useListControls("name");
-  const { value: groups, problem } = usePolled("groups", topicApi.groups, 0, POLL_INTERVAL_MS);
-  if (problem !== "") {
-    return <p class="panel notice">{problem}</p>;
-  }
-  if (groups === null) {
-    return null;
-  }
-  if (groups.length === 0) {
-    return <p class="panel notice">No consumer groups. A group appears when a consumer with a group.id reads a topic.</p>;
-  }
-  const page = pageOf(groups, list.part, (each) => [each.name], ORDERS);
-  return (
-    <>
-      <div class="title">
-        <p>{pluralize(groups.length, "consumer group")}</p>
-        <Search label="Find a group" value={list.part.name} onInput={list.find} />
-      </div>
-      {page.found === 0 ? (
-        <p class="panel notice list">No group name matches the search.</p>
-      ) : (
-        <div class="list">
-          <div class="panel scroll">
-            <table class="stacks" onKeyDown={onRowKeyDown}>
-              <thead>
-                <tr>
-                  <SortableHeading list={list} by="name">Group</SortableHeading>
-                  <SortableHeading list={list} by="state">State</SortableHeading>
-                  <SortableHeading list={list} by="protocol">Protocol</SortableHeading>
-                </tr>
-              </thead>
-              <tbody>
-                {page.items.map((each) => (
-                  <tr key={each.name}>
-                    <th scope="row" class="name">
-                      <a data-row class="row" href={link("topics", "groups", each.name)}>
-                        <Text value={each.name} />
-                      </a>
-                    </th>
-                    <td data-label="state">{each.state}</td>
-                    <td data-label="protocol">{each.protocol}</td>
-                  </tr>
-                ))}
-              </tbody>
-            </table>
-          </div>
-          <Pager page={page} goToPage={list.goToPage} />
-        </div>
-      )}
-    </>
-  );
+/** The columns of the lag in records and in time, which are negative while unknown. */
+export function lagColumns<T extends { lag: number; lagMs: number }>(hasLag: (item: T) => boolean = () => true): Column<T>[] {
+  const cell = (item: T, value: number, format: (n: number) => string) =>
+    value < 0 || !hasLag(item) ? <span class="faint">–</span> : <span class={item.lagMs >= HIGH_LAG_MS ? "lagging" : ""}>{format(value)}</span>;
+  return [
+    { title: "Lag", sort: "lag", kind: "number", cell: (each) => cell(each, each.lag, count) },
+    { title: "Time lag", sort: "lagMs", kind: "number", cell: (each) => cell(each, each.lagMs, ago) },
+  ];
+}
+
+function stateOf({ state }: { state: string }) {
+  return <span class={"status " + (/^stable$/i.test(state) ? "ok" : /^(empty|dead)$/i.test(state) ? "off" : "warn")}>{state}</span>;
+}
+
+const COLUMNS: Column<GroupSummary>[] = [
+  { title: "Group", sort: "name", kind: "name", cell: (each) => <RowLink href={link("topics", "groups", each.name)} name={each.name} /> },
+  { title: "State", sort: "state", cell: stateOf },
+  { title: "Protocol", sort: "protocol", cell: (each) => each.protocol },
+  { title: "Topics", kind: "name", cell: (each) => each.topics.length > 0 && <Text value={each.topics.join(", ")} max={80} /> },
+  { title: "Members", sort: "members", kind: "number", cell: (each) => (each.members < 0 ? "–" : count(each.members)) },
+  ...lagColumns<GroupSummary>(),
+];
+
+/** Lists all consumer groups, or those of one topic with their lag in it. */
+export function Groups({ topic = "" }: { topic?: string }) {
+  const empty = topic === "" ? "No consumer groups. A group appears when a consumer with a group.id reads a topic." : "No consumer group has committed an offset in this topic.";
+  return <PolledList noun="consumer group" read={(query) => topicApi.groups(query, topic)} columns={COLUMNS} keyOf={(each) => each.name} empty={empty} />;
 }
 
 /** Shows a consumer group's offsets, lag and members. */
@@ -82,6 +57,7 @@ export function Group({ name }: { name: string }) {
   useLive();
   const { value: group, notFound, problem } = usePolled("group " + name, () => topicApi.group(name), 0, POLL_INTERVAL_MS);
   const [openDialog, setOpenDialog] = useState(false);
+  const [isDeleting, setDeleting] = useState(false);
   const [statusText, setStatusText] = useState("");
   const total = (of: (position: GroupDetails["positions"][number]) => number) =>
     group === null ? null : group.positions.reduce((sum, each) => sum + of(each), 0);
@@ -89,19 +65,28 @@ export function Group({ name }: { name: string }) {
   const offsetSamples = useRateSamples(total((each) => each.offset), group);
   return (
     <div class="listing">
-      <a class="up" href={linkBack("topics", "groups")}>
-        All consumer groups
-      </a>
-      <div class="title">
-        <h1>
-          <Text value={name} />
-        </h1>
-        {group !== null && !notFound && group.positions.length > 0 && live.canWrite && (
-          <button type="button" onClick={() => setOpenDialog(true)}>
-            Reset offsets…
-          </button>
+      <ResourceHeading name={name} up={linkBack("topics", "groups")} upLabel="All consumer groups">
+        {group !== null && !notFound && live.canWrite && (
+          <>
+            {group.positions.length > 0 && <button type="button" onClick={() => setOpenDialog(true)}>Reset offsets…</button>}
+            <button type="button" class="danger" onClick={() => setDeleting(true)}>Delete…</button>
+          </>
         )}
-      </div>
+      </ResourceHeading>
+      {isDeleting && (
+        <Dialog
+          title={"Delete group " + plainText(name)}
+          action="Delete"
+          danger
+          close={() => setDeleting(false)}
+          run={async () => {
+            await topicApi.removeGroup(name);
+            location.hash = link("topics", "groups");
+          }}
+        >
+          <p>Its committed offsets will be deleted. Stop its members first.</p>
+        </Dialog>
+      )}
       <StatusMessage text={statusText} />
       {notFound ? (
         <p class="panel notice">This group does not exist.</p>
@@ -124,40 +109,25 @@ export function Group({ name }: { name: string }) {
   );
 }
 
+const OFFSET_COLUMNS: Column<CommittedOffset>[] = [
+  { title: "Topic", sort: "topic", kind: "name", cell: (each) => <a href={link("topics", "topics", each.topic)}><Text value={each.topic} /></a> },
+  { title: "Partition", kind: "number", cell: (each) => each.partition },
+  {
+    title: "Committed offset",
+    kind: "number",
+    cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title="Show the unread records">{count(each.offset)}</a> : count(each.offset)),
+  },
+  { title: "End offset", kind: "number", cell: (each) => count(each.end) },
+  ...lagColumns<CommittedOffset>(),
+];
+
 function Offsets({ group }: { group: GroupDetails }) {
+  const list = useListControls("topic");
   if (group.positions.length === 0) {
     return <p class="panel notice">The group has no committed offsets.</p>;
   }
-  return (
-    <div class="panel scroll">
-      <table class="stacks">
-        <thead>
-          <tr>
-            <th scope="col">Topic</th>
-            <th scope="col" class="number">Partition</th>
-            <th scope="col" class="number">Committed offset</th>
-            <th scope="col" class="number">End offset</th>
-            <th scope="col" class="number">Lag</th>
-          </tr>
-        </thead>
-        <tbody>
-          {group.positions.map((each) => (
-            <tr key={each.topic + "/" + each.partition}>
-              <th scope="row" class="name">
-                <a href={link("topics", "topics", each.topic)}>
-                  <Text value={each.topic} />
-                </a>
-              </th>
-              <td class="number" data-label="partition">{each.partition}</td>
-              <td class="number" data-label="committed offset">{count(each.offset)}</td>
-              <td class="number" data-label="end offset">{count(each.end)}</td>
-              <td class={each.lag > 0 && group.members.length === 0 ? "number warn" : "number"} data-label="lag">{count(each.lag)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
+  const page = pageOf(group.positions, list.part, () => [], { topic: (each) => each.topic, lag: (each) => each.lag, lagMs: (each) => each.lagMs });
+  return <DataTable page={page} list={list} columns={OFFSET_COLUMNS} keyOf={(each) => each.topic + "/" + each.partition} />;
 }
 
 function Members({ group }: { group: GroupDetails }) {

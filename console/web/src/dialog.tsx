@@ -3,8 +3,11 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { ApiError } from "./api";
 import { withoutPolling } from "./polling";
 
+/** Fails an action with a message for the user. */
+export class InputError extends Error {}
+
 export function errorMessage(failure: unknown): string {
-  if (failure instanceof ApiError) {
+  if (failure instanceof ApiError || failure instanceof InputError) {
     return failure.message;
   }
   const isTimeout = failure instanceof DOMException && failure.name === "TimeoutError";
@@ -16,16 +19,17 @@ interface Props {
   /** The label of the submit button, a verb. */
   action: string;
   danger?: boolean;
+  wide?: boolean;
   /** Disables the submit button while something is missing. */
   disabled?: boolean;
   children: ComponentChildren;
-  /** Performs the action. If it throws, the dialog shows the error and stays open. */
-  run: (fields: FormData) => Promise<void>;
+  /** Performs the action. If it throws, the dialog shows the error and stays open. It also stays open after `false`. */
+  run: (fields: FormData) => Promise<void | boolean>;
   close: () => void;
 }
 
 /** A modal form or confirmation. Escape and Cancel close it without changes. */
-export function Dialog({ title, action, danger = false, disabled = false, children, run, close }: Props) {
+export function Dialog({ title, action, danger = false, wide = false, disabled = false, children, run, close }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
@@ -36,15 +40,18 @@ export function Dialog({ title, action, danger = false, disabled = false, childr
     setBusy(true);
     setProblem("");
     try {
-      await withoutPolling(() => run(fields));
-      close();
+      if ((await withoutPolling(() => run(fields))) === false) {
+        setBusy(false);
+      } else {
+        close();
+      }
     } catch (failure) {
       setProblem(errorMessage(failure));
       setBusy(false);
     }
   };
   return (
-    <dialog ref={dialog} class="panel dialog" aria-labelledby="dialog-title" onClose={close}>
+    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" onClose={close}>
       <form onSubmit={submit}>
         <h2 id="dialog-title">{title}</h2>
         {children}

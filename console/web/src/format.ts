@@ -73,3 +73,13 @@ export function timeOfDay(ms: number): string {
 export function dateTime(ms: number): string {
   return dateAndClock.format(ms);
 }
+
+/** Formats a time with its milliseconds. A client's timestamp may be no valid time at all. */
+export function dateTimeMs(ms: number): string {
+  return ms < 0 || Number.isNaN(new Date(ms).getTime()) ? String(ms) : `${dateTime(ms)}.${String(ms % 1000).padStart(3, "0")}`;
+}
+
+/** Formats a duration that may be below a second. */
+export function elapsed(ms: number): string {
+  return ms < 1000 ? `${count(Math.max(0, ms))} ms` : span(ms);
+}

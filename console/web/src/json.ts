@@ -1,4 +1,6 @@
 const STEP = "  ";
+/** Deeper levels are not indented further, so that the output stays linear in the input. */
+const MAX_INDENT = 24;
 
 /**
  * Pretty-prints JSON with one value per line, or returns null if the text is not a JSON object or
@@ -16,20 +18,17 @@ export function indented(text: string): string | null {
   }
   let out = "";
   let depth = 0;
-  for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g)) {
-    if (token === "{" || token === "[") {
-      depth++;
-      out += token + "\n" + STEP.repeat(depth);
-    } else if (token === "}" || token === "]") {
-      depth--;
-      // An empty object or array stays on one line.
-      const opened = out.trimEnd();
-      out = /[{[]$/.test(opened) ? opened + token : out + "\n" + STEP.repeat(depth) + token;
-    } else if (token === ",") {
-      out += ",\n" + STEP.repeat(depth);
-    } else {
-      out += token === ":" ? ": " : token;
+  let previous = "";
+  for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g)) {
+    const isFirst = previous === "{" || previous === "[";
+    const closes = token === "}" || token === "]";
+    depth += Number(isFirst) - Number(closes);
+    // An empty object or array stays on one line.
+    if (isFirst !== closes || previous === ",") {
+      out += "\n" + STEP.repeat(Math.min(depth, MAX_INDENT));
     }
+    out += token === ":" ? ": " : token;
+    previous = token;
   }
   return out;
 }

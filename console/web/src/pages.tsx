@@ -3,6 +3,7 @@ import { Administration } from "./administration";
 import { Connections } from "./client-connections";
 import { Coordination } from "./coordination";
 import { Exchange, Exchanges } from "./exchanges";
+import { Jobs } from "./jobs";
 import { live } from "./live";
 import { ServiceMap } from "./map/page";
 import { Nodes } from "./nodes";
@@ -34,13 +35,14 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "map", title: "Service map", section: "", needsUser: true, render: () => <ServiceMap /> },
 
   { name: "registry", title: "Registry", section: "Services", render: ([service]) => <Registry selected={service || null} /> },
-  { name: "routes", title: "Routes", section: "Services", render: () => <Routes /> },
+  { name: "routes", title: "Routes", section: "Services", render: (names) => <Routes names={names} /> },
 
   { name: "queues", title: "Queues", section: "Messaging", needsUser: true, render: inVhost(Queues, Queue) },
   { name: "exchanges", title: "Exchanges", section: "Messaging", needsUser: true, render: inVhost(Exchanges, Exchange) },
   { name: "topics", title: "Topics", section: "Messaging", needsUser: true, render: (names) => <Topics names={names} /> },
 
   { name: "transactions", title: "Transactions", section: "Workflows", render: ([gid = ""]) => <Transactions gid={gid} /> },
+  { name: "jobs", title: "Jobs", section: "Workflows", needsUser: true, render: ([name = ""]) => <Jobs name={name} /> },
 
   { name: "coordination", title: "Coordination", section: "Data", render: (names) => <Coordination names={names} /> },
 

@@ -39,11 +39,11 @@ let changedMs = -Infinity;
  * Runs a write with polling paused, so that no page requests a resource that the write deletes.
  * Polling resumes shortly afterwards, when the next page is displayed.
  */
-export async function withoutPolling(change: () => Promise<void>): Promise<void> {
+export async function withoutPolling<T>(change: () => Promise<T>): Promise<T> {
   changes++;
   try {
     await Promise.allSettled(reads);
-    await change();
+    return await change();
   } finally {
     changes--;
     changedMs = performance.now();

@@ -1,142 +1,211 @@
-import { Fragment } from "preact";
 import { useState } from "preact/hooks";
+import type { ScannedRecord, TopicScan } from "./api/schema";
 import { errorMessage } from "./dialog";
-import { Choice, Field, textOf } from "./forms";
-import { bytes, count, dateTime } from "./format";
-import { indented } from "./json";
+import { bytes, count, dateTimeMs, pluralize } from "./format";
+import { Check, Choice, Field, textOf } from "./forms";
+import { linkWithParams, setViewParams, useHashLocation } from "./hash-router";
+import { PayloadViewer, bytesOf } from "./payload-viewer";
+import { ProduceDialog } from "./produce";
+import { useRecordScan } from "./record-scan";
 import { onRowKeyDown } from "./search";
-import type { TopicRecords } from "./api/schema";
-import { FieldTable, Payload, Text } from "./text";
-import { type LogRecord, type TopicDetails, topicApi } from "./topic-api";
+import { StatusMessage } from "./status-message";
+import { Text } from "./text";
+import { type TopicDetails, topicApi } from "./topic-api";
 
-const PAGE_SIZE = 50;
-const SHOWN_BYTES = 16 << 10;
+const MAX_FIELD_BYTES = 4 << 20;
+const FILTERS = ["contains", "key", "partition", "order", "from", "uncommitted"];
 
-interface RecordPage extends TopicRecords {
-  partition: number;
-  key: string;
+/** Converts a time without a zone, as the table shows it, from the browser's zone. */
+function withZone(from: string): string {
+  const local = /^\d{4}-\d\d-\d\d([ T][\d:.]+)?$/.exec(from);
+  const time = local === null ? NaN : Date.parse(local[1] === undefined ? from + "T00:00" : from.replace(" ", "T"));
+  return Number.isNaN(time) ? from : new Date(time).toISOString();
 }
 
-/** Browses the records of one partition from a given position, without affecting consumers. */
+/** Browses, searches and follows the records of all partitions, without affecting consumers. */
 export function Records({ topic }: { topic: TopicDetails }) {
-  const [result, setResult] = useState<RecordPage | null>(null);
-  const [problem, setProblem] = useState("");
-  const [open, setOpen] = useState<number | null>(null);
-  const browse = async (partition: number, from: string, key: string) => {
-    setProblem("");
-    setOpen(null);
-    try {
-      setResult({ ...(await topicApi.records(topic.name, partition, from, key, PAGE_SIZE, SHOWN_BYTES)), partition, key });
-    } catch (failure) {
-      setProblem(errorMessage(failure));
+  const { params } = useHashLocation();
+  const param = (name: string) => params.get(name) ?? "";
+  const backward = param("order") === "";
+  const query: TopicScan = {
+    backward,
+    contains: param("contains"),
+    uncommitted: param("uncommitted") !== "",
+    ...(param("key") !== "" && { key: param("key") }),
+    ...(param("partition") !== "" && { partition: Number(param("partition")) }),
+  };
+  const [epoch, setEpoch] = useState(0);
+  const [wantsTail, setWantsTail] = useState(false);
+  const [open, setOpen] = useState("");
+  const [draft, setDraft] = useState<{ copyOf: ScannedRecord | null } | null>(null);
+  const [statusText, setStatusText] = useState("");
+  const isTailing = wantsTail && backward && param("from") === "";
+  const scan = useRecordScan(topic.name, query, withZone(param("from").trim()) || (backward ? "latest" : "earliest"), epoch, isTailing && open === "");
+  const restart = (view: Record<string, string>) => {
+    setViewParams(view, true);
+    setOpen("");
+    setEpoch(epoch + 1);
+  };
+  const toggleTail = () => {
+    setWantsTail(!isTailing);
+    if (!isTailing) {
+      restart({ order: "", from: "" });
     }
   };
-  const end = result === null ? 0 : (topic.partitions[result.partition]?.end ?? 0);
   return (
     <section aria-label="Records">
-      <h2>Records</h2>
       <form
-        class="pairs"
+        key={FILTERS.map(param).join("\n")}
+        class="filters"
         onSubmit={(event) => {
           event.preventDefault();
           const fields = new FormData(event.currentTarget);
-          void browse(Number(textOf(fields, "partition")), textOf(fields, "from").trim() || "latest", textOf(fields, "key"));
+          restart(Object.fromEntries(FILTERS.map((name) => [name, textOf(fields, name)])));
         }}
       >
-        <Choice
-          label="Partition"
-          name="partition"
-          value="0"
-          choices={Object.fromEntries(topic.partitions.map((each) => [String(each.partition), String(each.partition)]))}
-        />
-        <Field label="From" name="from" value="latest" suggestions={["latest", "earliest"]} note="latest, earliest, an offset, or a time such as 2026-12-24T18:00:00Z" />
-        <Field label="Key" name="key" placeholder="any" />
-        <div class="buttons">
-          <button type="submit">Browse</button>
-        </div>
+        <Field label="Contains" name="contains" value={param("contains")} placeholder="text in a key, value or header" />
+        <Field label="Exact key" name="key" value={param("key")} placeholder="any" />
+        <Field label="Partition" name="partition" type="number" value={param("partition")} min={0} max={topic.partitions.length - 1} placeholder="all" />
+        <Choice label="Order" name="order" value={param("order")} choices={{ "": "Newest first", oldest: "Oldest first" }} />
+        <Field label="From offset or time" name="from" value={param("from")} placeholder="YYYY-MM-DD hh:mm" />
+        <Check label="Uncommitted" name="uncommitted" on={param("uncommitted") !== ""} />
+        <button type="submit" class="primary">Search</button>
       </form>
-      {problem !== "" && (
-        <p class="bad" role="alert">
-          {problem}
+      <StatusMessage text={statusText} />
+      <div class="title toolbar">
+        <p>
+          {scan.trimmed && "The last loaded "}
+          {pluralize(scan.records.length, "record")}
+          {!isTailing && scan.remaining > 0 && `, ${count(scan.remaining)} more to scan`}
+          {scan.skipped > 0 && <span class="tag warn">{count(scan.skipped)} skipped: too many to show, or deleted</span>}
+        </p>
+        {isTailing && <span class={open === "" ? "status ok" : "status off"}>{open === "" ? "live" : "paused while a record is open"}</span>}
+        <div class="buttons">
+          <button type="button" onClick={toggleTail}>{isTailing ? "Stop tail" : "Live tail"}</button>
+          <button type="button" onClick={() => setDraft({ copyOf: null })}>Produce…</button>
+        </div>
+      </div>
+      {scan.problem !== "" && <p class="banner bad" role="alert">{scan.problem}</p>}
+      {scan.records.length === 0 ? (
+        scan.problem === "" && <p class="panel notice">{isTailing ? "Waiting for records…" : scan.busy ? "Searching…" : scan.remaining > 0 ? "No matching records so far." : "No matching records."}</p>
+      ) : (
+        <div class="panel scroll">
+          <table class="stacks records" onKeyDown={onRowKeyDown}>
+            <thead>
+              <tr>
+                <th scope="col">Time</th>
+                <th scope="col" class="number">Partition</th>
+                <th scope="col" class="number">Offset</th>
+                <th scope="col">Key</th>
+                <th scope="col">Value</th>
+                <th scope="col" class="number">Size</th>
+              </tr>
+            </thead>
+            <tbody>
+              {scan.records.flatMap((each) => {
+                const id = each.partition + "/" + each.offset;
+                const row = <Row key={id} record={each} open={open === id} toggle={() => setOpen(open === id ? "" : id)} />;
+                return open === id ? [row, <Details key={id + " details"} topic={topic.name} preview={each} copy={(copyOf) => setDraft({ copyOf })} />] : [row];
+              })}
+            </tbody>
+          </table>
+        </div>
+      )}
+      {!isTailing && scan.remaining > 0 && (
+        <p class="pager">
+          <button type="button" onClick={scan.busy ? scan.stop : scan.more}>{scan.busy ? "Stop searching" : "Load more"}</button>
         </p>
       )}
-      {result !== null && (
-        <>
-          {result.items.length === 0 ? (
-            <p class="panel notice">No matching records before offset {count(result.next)}.</p>
-          ) : (
-            <div class="panel scroll">
-              <table class="stacks" onKeyDown={onRowKeyDown}>
-                <thead>
-                  <tr>
-                    <th scope="col" class="number">Offset</th>
-                    <th scope="col">Payload</th>
-                    <th scope="col">Key</th>
-                    <th scope="col">Time</th>
-                    <th scope="col" class="number">Size</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {result.items.map((each) => (
-                    <Row key={each.offset} record={each} open={open === each.offset} toggle={() => setOpen(open === each.offset ? null : each.offset)} />
-                  ))}
-                </tbody>
-              </table>
-            </div>
-          )}
-          {result.next < end && (
-            <button type="button" onClick={() => void browse(result.partition, String(result.next), result.key)}>
-              Continue from offset {count(result.next)}
-            </button>
-          )}
-        </>
+      {draft !== null && (
+        <ProduceDialog
+          topic={topic}
+          copyOf={draft.copyOf}
+          close={() => setDraft(null)}
+          onResult={(text) => {
+            setStatusText(text);
+            restart({});
+          }}
+        />
       )}
     </section>
   );
 }
 
-function Row({ record, open, toggle }: { record: LogRecord; open: boolean; toggle: () => void }) {
-  const { payload } = record;
-  const json = payload !== null && record.encoding === "text" ? indented(payload) : null;
+function FieldText({ value, encoding, absent = "none", max }: { value: string | null; encoding: string; absent?: string; max: number }) {
+  return value === null ? <span class="faint">{absent}</span> : <>{encoding === "base64" && <span class="faint">base64 </span>}<Text value={value} max={max} /></>;
+}
+
+function Row({ record, open, toggle }: { record: ScannedRecord; open: boolean; toggle: () => void }) {
   return (
-    <Fragment>
-      <tr>
-        <td class="number">{count(record.offset)}</td>
-        <th scope="row" class="name">
-          <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
-            {payload === null ? (
-              <span class="faint">tombstone</span>
-            ) : record.encoding === "base64" ? (
-              <span class="faint">{bytes(record.bytes)} of binary data</span>
-            ) : (
-              <Text value={payload} max={100} />
-            )}
-          </button>
-        </th>
-        <td class="name" data-label="key">{record.key === null ? <span class="faint">none</span> : <Text value={record.key} />}</td>
-        <td data-label="time">{dateTime(record.timeMs)}</td>
-        <td class="number">{bytes(record.bytes)}</td>
-      </tr>
-      {open && (
-        <tr class="more-of">
-          <td colSpan={5}>
-            <div class="whole">
-              <div>
-                <h3>
-                  Payload
-                  {record.encoding === "base64" && " in base64"}
-                  {record.truncated && `, the first ${bytes(SHOWN_BYTES)} of ${bytes(record.bytes)}`}
-                </h3>
-                <Payload value={json ?? payload ?? ""} max={8 * SHOWN_BYTES} />
-              </div>
-              <div>
-                <h3>Headers</h3>
-                {Object.keys(record.headers).length === 0 ? <p class="faint">none</p> : <FieldTable fields={record.headers} />}
-              </div>
-            </div>
-          </td>
-        </tr>
-      )}
-    </Fragment>
+    <tr>
+      <td class="time">
+        <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>{dateTimeMs(record.timeMs)}</button>
+      </td>
+      <td class="number" data-label="partition">{record.partition}</td>
+      <td class="number" data-label="offset">{record.offset}</td>
+      <td class="key" data-label="key"><FieldText value={record.key} encoding={record.keyEncoding} max={60} /></td>
+      <th scope="row" class="value"><FieldText value={record.payload} encoding={record.encoding} absent="tombstone" max={200} /></th>
+      <td class="number">{bytes(record.bytes)}</td>
+    </tr>
   );
+}
+
+function Details({ topic, preview, copy }: { topic: string; preview: ScannedRecord; copy: (record: ScannedRecord) => void }) {
+  const [record, setRecord] = useState(preview);
+  const [problem, setProblem] = useState("");
+  const { partition, offset, payload } = record;
+  const loadWhole = async () => {
+    try {
+      const [whole] = (await topicApi.scan(topic, { partition, from: String(offset), count: 1, uncommitted: true, bodyBytes: MAX_FIELD_BYTES })).items;
+      if (whole?.offset === offset) {
+        setRecord(whole);
+      }
+      setProblem(whole?.offset !== offset ? "The record has been deleted." : whole.truncated ? "The record is too large to load whole. Use a Kafka client." : "");
+    } catch (failure) {
+      setProblem(errorMessage(failure));
+    }
+  };
+  const download = () => {
+    const anchor = document.createElement("a");
+    anchor.href = URL.createObjectURL(new Blob([bytesOf(payload ?? "", record.encoding)], { type: "application/octet-stream" }));
+    anchor.download = `${topic}-${partition}-${offset}.bin`;
+    anchor.click();
+    URL.revokeObjectURL(anchor.href);
+  };
+  return (
+    <tr class="more-of">
+      <td colSpan={6}>
+        <div class="whole">
+          {payload === null ? <p class="faint">A tombstone has no value.</p> : <PayloadViewer title={record.truncated ? "Value of the truncated record" : "Value"} value={payload} encoding={record.encoding} />}
+          <div>
+            <div class="buttons">
+              {record.truncated && <button type="button" onClick={() => void loadWhole()}>Load whole record</button>}
+              <button type="button" disabled={record.truncated} onClick={() => copy(record)}>Produce a copy…</button>
+              <button type="button" disabled={record.truncated || payload === null} onClick={download}>Download value</button>
+            </div>
+            {problem !== "" && <p class="bad" role="alert">{problem}</p>}
+            <h3>Key</h3>
+            <p><FieldText value={record.key} encoding={record.keyEncoding} max={2_000} /></p>
+            <h3>Headers</h3>
+            {record.headers.length === 0 && <p class="faint">none</p>}
+            <table class="fields">
+              <tbody>
+                {record.headers.map((each, at) => (
+                  <tr key={at}>
+                    <th scope="row"><Text value={each.name} /></th>
+                    <td><FieldText value={each.value} encoding={each.encoding} max={2_000} /></td>
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+            <a href={recordLink(topic, partition, offset)}>Browse its partition from here</a>
+          </div>
+        </div>
+      </td>
+    </tr>
+  );
+}
+
+export function recordLink(topic: string, partition: number, offset: number): string {
+  return linkWithParams({ partition: String(partition), order: "oldest", from: String(offset) }, "topics", "topics", topic, "records");
 }

@@ -1,103 +1,39 @@
-import { useEffect, useRef, useState } from "preact/hooks";
-import { linkWithParams } from "./hash-router";
-import { api, type Route, type RoutePage, type RouteTotals } from "./api";
-import { count, pluralize, figure } from "./format";
+import { useState } from "preact/hooks";
+import { link, linkBack } from "./hash-router";
+import { api, type Route } from "./api";
+import { count, pluralize } from "./format";
+import { live, useLive } from "./live";
+import { Tabs } from "./page-parts";
 import { usePolled } from "./polling";
 import { SortableHeading, Pager, useListControls } from "./paging";
-import { Plot } from "./plot";
 import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
+import { RoutePage } from "./route";
+import { RouteEditor } from "./route-editor";
+import { RouteHistory } from "./route-history";
+import { Breaker, POLL_INTERVAL_MS, Plots, type Recent, ms, perSecond, useRates } from "./route-stats";
 import { RouteTester } from "./route-tester";
 
-const POLL_INTERVAL_MS = 1_000;
-/** The number of polls, one per second, that a route's rates and latencies cover. */
-const WINDOW = 10;
-const HISTORY = 300;
-/** The upper bound of the first latency bucket. Each further bucket doubles it. */
-const FIRST_BUCKET_MS = 0.25;
-
-interface Recent {
-  requestsPerS: number;
-  clientErrorsPerS: number;
-  serverErrorsPerS: number;
-  medianMs: number | null;
-  p99Ms: number | null;
-}
-
-type Sample = Recent & { atMs: number; running: number };
-
-/** Returns the upper bound of the bucket that contains the quantile, or null without requests. */
-function quantileMs(times: number[], quantile: number): number | null {
-  const all = times.reduce((sum, each) => sum + each, 0);
-  let cumulative = 0;
-  for (const [step, each] of times.entries()) {
-    cumulative += each;
-    if (all > 0 && cumulative >= all * quantile) {
-      return FIRST_BUCKET_MS * 2 ** step;
-    }
+/** Shows the gateway's routes, their history, or one route. */
+export function Routes({ names: [tab = "", id = ""] }: { names: string[] }) {
+  useLive();
+  if (id !== "") {
+    return <RoutePage key={id} id={id} />;
   }
-  return null;
+  return (
+    <>
+      <div class="title">
+        <h1>Routes</h1>
+      </div>
+      <Tabs titles={{ "": "Routes", history: "History" }} current={tab} href={(each) => (each === "" ? linkBack("routes") : link("routes", each))} />
+      {tab === "history" ? <RouteHistory /> : <List />}
+    </>
+  );
 }
 
-/** Computes rates between two polls. The counters start from zero when the node restarts. */
-function ratesBetween(before: RouteTotals, after: RouteTotals, seconds: number): Recent {
-  const restarted = after.requests < before.requests;
-  const rate = (of: (totals: RouteTotals) => number) => Math.max(0, of(after) - (restarted ? 0 : of(before))) / seconds;
-  const times = after.times.map((each, step) => Math.max(0, each - (restarted ? 0 : before.times[step]!)));
-  return {
-    requestsPerS: rate((t) => t.requests),
-    clientErrorsPerS: rate((t) => t.clientErrors),
-    serverErrorsPerS: rate((t) => t.serverErrors),
-    medianMs: quantileMs(times, 0.5),
-    p99Ms: quantileMs(times, 0.99),
-  };
-}
-
-interface Poll {
-  atMs: number;
-  page: RoutePage;
-}
-
-interface Rates {
-  history: Sample[];
-  /** By route id. A route has no entry until it has been polled twice. */
-  recent: Map<string, Recent>;
-}
-
-/** Derives current rates from the node's cumulative counters. */
-function useRates(page: RoutePage | null): Rates {
-  const polls = useRef<Poll[]>([]);
-  const [rates, setRates] = useState<Rates>({ history: [], recent: new Map() });
-  useEffect(() => {
-    if (page === null) {
-      return;
-    }
-    const now = { atMs: performance.now(), page };
-    const last = polls.current.at(-1);
-    polls.current = [...polls.current.slice(1 - WINDOW), now];
-    if (last === undefined) {
-      return;
-    }
-    const recent = new Map<string, Recent>();
-    for (const route of page.items) {
-      const first = polls.current.find((each) => each !== now && each.page.items.some((other) => other.id === route.id));
-      const before = first?.page.items.find((other) => other.id === route.id);
-      if (first !== undefined && before !== undefined) {
-        recent.set(route.id, ratesBetween(before, route, (now.atMs - first.atMs) / 1_000));
-      }
-    }
-    const all = ratesBetween(last.page.totals, page.totals, (now.atMs - last.atMs) / 1_000);
-    const sample = { ...all, running: page.totals.running, atMs: Date.now() };
-    setRates(({ history }) => ({ history: [...history.slice(1 - HISTORY), sample], recent }));
-  }, [page]);
-  return rates;
-}
-
-const perSecond = (n: number) => figure(n) + "/s";
-const ms = (n: number) => (n >= 1_000 ? figure(n / 1_000) + " s" : figure(n) + " ms");
-
-/** Lists the gateway's routes with their current stats, and the route tester. */
-export function Routes() {
+/** Lists the routes with their current stats, and the route tester. */
+function List() {
+  const [isCreating, setCreating] = useState(false);
   const list = useListControls("");
   const { value: page, problem } = usePolled(
     "routes " + JSON.stringify(list.part),
@@ -108,18 +44,19 @@ export function Routes() {
   const { history, recent } = useRates(page);
   return (
     <div class="listing">
-      <div class="title">
-        <h1>Routes</h1>
+      <div class="title toolbar">
         {page !== null && <p>{pluralize(page.total, "route")}, in match order</p>}
         <Search label="Find a route" value={list.part.name} onInput={list.find} />
+        {live.canWrite && <button type="button" onClick={() => setCreating(true)}>New route…</button>}
       </div>
+      {isCreating && <RouteEditor route={null} close={() => setCreating(false)} />}
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (
         <FirstRoute />
       ) : (
         <>
-          <Plots history={history} />
+          <Plots history={history} missingNodes={page.missingNodes} />
           {page.found === 0 ? (
             <p class="panel notice list">No route ID, target or predicate matches the search.</p>
           ) : (
@@ -130,6 +67,7 @@ export function Routes() {
                     <tr>
                       <SortableHeading list={list} by="id">Route</SortableHeading>
                       <th scope="col">Target</th>
+                      <th scope="col">Breaker</th>
                       <th scope="col" class="number">Requests</th>
                       <th scope="col" class="number">4xx</th>
                       <th scope="col" class="number">5xx</th>
@@ -157,23 +95,6 @@ export function Routes() {
   );
 }
 
-function Plots({ history }: { history: Sample[] }) {
-  return (
-    <>
-      <h2 class="span">
-        Last five minutes
-        {history.length < HISTORY && <small>recorded while this page is open</small>}
-      </h2>
-      <div class="plots four">
-        <Plot title="Requests" hint="Requests completed by all routes on this node" history={history} value={(s) => s.requestsPerS} format={perSecond} minScale={1} />
-        <Plot title="Errors" hint="Responses with status 500 or higher" history={history} value={(s) => s.serverErrorsPerS} format={perSecond} minScale={1} />
-        <Plot title="Median" hint="Median request latency" history={history} value={(s) => s.medianMs} format={ms} minScale={1} />
-        <Plot title="p99" hint="99th percentile of request latency" history={history} value={(s) => s.p99Ms} format={ms} minScale={1} />
-      </div>
-    </>
-  );
-}
-
 function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
   const rate = (n: number | undefined) => (n === undefined ? "–" : perSecond(n));
   const time = (n: number | null | undefined) => (n === undefined || n === null ? "–" : ms(n));
@@ -181,7 +102,7 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
   return (
     <tr>
       <th scope="row" class="name">
-        <a data-row class="row" href={linkWithParams({ find: route.id }, "routes")}>
+        <a data-row class="row" href={link("routes", "route", route.id)}>
           <Text value={route.id} />
         </a>
         {route.namespace !== "default" && (
@@ -189,15 +110,17 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
             in <Text value={route.namespace} />
           </span>
         )}
+        {route.discovered && <span class="tag">discovered</span>}
         {route.predicates.map((each) => (
-          <span key={each} class="tag">
+          <small key={each} class="below">
             <Text value={each} />
-          </span>
+          </small>
         ))}
       </th>
       <td class="name">
         <Text value={route.uri} />
       </td>
+      <td data-label="breaker"><Breaker state={route.breaker} /></td>
       <td class="number" data-label="requests">{rate(recent?.requestsPerS)}</td>
       <td class={cellClass(recent?.clientErrorsPerS)} data-label="4xx">{rate(recent?.clientErrorsPerS)}</td>
       <td class={cellClass(recent?.serverErrorsPerS) + (recent?.serverErrorsPerS ? " warn" : "")} data-label="5xx">{rate(recent?.serverErrorsPerS)}</td>

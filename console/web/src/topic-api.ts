@@ -1,34 +1,36 @@
-import { call, items } from "./api";
+import { CREATE_ONLY, type ListQuery, type Page, call, items, listQuery, name } from "./api/call";
 import type * as schema from "./api/schema";
 
 export type Topic = schema.Topic;
 export type TopicDetails = schema.TopicDetails;
-export type LogRecord = schema.TopicRecord;
 export type Group = schema.ConsumerGroup;
 export type GroupDetails = schema.ConsumerGroupDetails;
 export type Reset = schema.OffsetReset;
 
-const path = encodeURIComponent;
+const path = (topic: string) => "messaging/topics/" + name(topic);
 
 export const topicApi = {
-  list: () => items<Topic>("messaging/topics"),
-  one: (topic: string) => call<TopicDetails>("GET", "messaging/topics/" + path(topic)),
-  /** Creates the topic, or updates the given fields. */
-  put: (topic: string, body: { partitions?: number; replicationFactor?: number; settings?: Record<string, string> }) =>
-    call<unknown>("PUT", "messaging/topics/" + path(topic), body),
-  remove: (topic: string) => call<unknown>("DELETE", "messaging/topics/" + path(topic)),
-  /**
-   * @param from earliest, latest, an offset or a time
-   * @param key the key to match, or empty for any
-   */
-  records: (topic: string, partition: number, from: string, key: string, count: number, bodyBytes: number) =>
-    call<schema.TopicRecords>(
-      "GET",
-      `messaging/topics/${path(topic)}/partitions/${partition}/records?from=${path(from)}&key=${path(key)}&count=${count}&bodyBytes=${bodyBytes}`,
-    ),
-  groups: () => items<Group>("messaging/groups"),
-  group: (group: string) => call<GroupDetails>("GET", "messaging/groups/" + path(group)),
+  /** Lists internal topics only if the search starts with an underscore. */
+  list: (query: ListQuery) => call<Page<Topic>>("GET", `messaging/topics?${listQuery(query)}&hideInternal=${!query.name.startsWith("_")}`),
+  one: (topic: string) => call<TopicDetails>("GET", path(topic)),
+  create: (topic: string, body: { partitions: number; replicationFactor: number; settings: Record<string, string> }) =>
+    call<unknown>("PUT", path(topic), body, CREATE_ONLY),
+  update: (topic: string, body: { partitions?: number; settings?: Record<string, string>; reset?: string[] }) => call<unknown>("PUT", path(topic), body),
+  remove: (topic: string) => call<unknown>("DELETE", path(topic)),
+  settings: () => items<schema.TopicSetting>("messaging/topic-settings"),
+  scan: (topic: string, scan: schema.TopicScan) => call<schema.ScannedRecords>("POST", path(topic) + "/scan", scan),
+  produce: async (topic: string, record: schema.NewRecord) =>
+    (await call<schema.ProducedRecords>("POST", path(topic) + "/records", { records: [record] })).items[0]!,
+  /** @param topic empty for all groups */
+  groups: (query: ListQuery, topic: string) => call<Page<Group>>("GET", `messaging/groups?${listQuery(query)}&topic=${name(topic)}`),
+  group: (group: string) => call<GroupDetails>("GET", "messaging/groups/" + name(group)),
+  removeGroup: (group: string) => call<unknown>("DELETE", "messaging/groups/" + name(group)),
   /** @param to earliest, latest, an offset or a time */
   resetGroup: (group: string, topic: string, to: string, dryRun: boolean) =>
-    call<Reset>("PUT", `messaging/groups/${path(group)}/topics/${path(topic)}`, { to, dryRun }),
+    call<Reset>("PUT", `messaging/groups/${name(group)}/topics/${name(topic)}`, { to, dryRun }),
+  /** @param topic empty for all ACLs */
+  acls: (query: ListQuery, topic: string) => call<Page<schema.KafkaAcl>>("GET", `messaging/acls?${listQuery(query)}&topic=${name(topic)}`),
+  changeAcls: (change: schema.KafkaAclChange) => call<unknown>("POST", "messaging/acls", change),
+  quotas: (query: ListQuery) => call<Page<schema.ClientQuota>>("GET", "messaging/quotas?" + listQuery(query)),
+  putQuota: (quota: schema.ClientQuota) => call<unknown>("PUT", "messaging/quotas", quota),
 };

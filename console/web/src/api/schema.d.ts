@@ -204,6 +204,14 @@ export type RouteList = Page & {
  */
 export type RouteDetails = RouteSummary & {
   /**
+   * The revision of all routes, for `ifRevision`.
+   */
+  revision: number;
+  /**
+   * With `cluster=true`, the number of nodes whose stats are missing.
+   */
+  missingNodes: number;
+  /**
    * The `predicates` in structured form, which is unambiguous.
    */
   predicateClauses: RouteClause[];
@@ -640,7 +648,7 @@ export interface Cluster {
 export interface GroupMove {
   group: string;
   /**
-   * The nodes that give up their replica.
+   * The nodes from which the replica is removed.
    */
   from: number[];
   /**
@@ -1536,6 +1544,40 @@ export interface OperatorAction {
   reason: string;
 }
 /**
+ * The details of calls. Earlier attempts, and the payloads of ended transactions, come from a bounded buffer in memory.
+ */
+export interface CallHistory {
+  /**
+   * Absent without the OPERATOR role; empty if no longer retained.
+   */
+  payloads?: BranchPayload[];
+  /**
+   * The last 200, oldest first.
+   */
+  attempts: CallAttempt[];
+}
+/**
+ * The payload of a branch's calls.
+ */
+export interface BranchPayload {
+  branch: string;
+  payload: string;
+  encoding: "text" | "base64";
+}
+/**
+ * A call that failed or had no result.
+ */
+export interface CallAttempt {
+  branch: string;
+  op: string;
+  attempt: number;
+  /**
+   * The time at which it ended.
+   */
+  atMs: number;
+  problem: string;
+}
+/**
  * The resource that a request changed.
  */
 export interface Named {
@@ -1606,6 +1648,216 @@ export interface Partition {
   start: number | null;
   end: number | null;
   bytes: number | null;
+}
+/**
+ * A request for a page of records. For the next page, repeat it with `cursor` instead of `from`.
+ */
+export interface TopicScan {
+  /**
+   * `earliest`, `latest`, an offset or a time. Default: `earliest`, or `latest` with `backward`.
+   */
+  from?: string;
+  /**
+   * The `cursor` or `endCursor` of an earlier response, from any node.
+   */
+  cursor?: string;
+  /**
+   * Extends the cursor to the records and partitions that were added since. With `backward`, use it only on an `endCursor`.
+   */
+  follow?: boolean;
+  /**
+   * Returns the records before the position, newest first.
+   */
+  backward?: boolean;
+  /**
+   * Default: all.
+   */
+  partition?: number;
+  /**
+   * The exact key.
+   */
+  key?: string;
+  keyEncoding?: "text" | "base64";
+  /**
+   * Text in the key, the value or a header. ASCII case is ignored.
+   */
+  contains?: string;
+  /**
+   * Includes the records of open and aborted transactions.
+   */
+  uncommitted?: boolean;
+  /**
+   * Max number of records, up to 1000. Default 50.
+   */
+  count?: number;
+  /**
+   * Max bytes of each key and value, up to 4 MiB. Default 16 KiB.
+   */
+  bodyBytes?: number;
+}
+/**
+ * A page of records. The work per request is limited, so it may be short or empty although offsets remain.
+ */
+export interface ScannedRecords {
+  items: ScannedRecord[];
+  /**
+   * Continues after this page.
+   */
+  cursor: string;
+  /**
+   * The current end of the topic, from which to follow.
+   */
+  endCursor: string;
+  /**
+   * Offsets that are still to be scanned; 0 at the end.
+   */
+  remaining: number;
+  /**
+   * Offsets that were deleted before the scan reached them.
+   */
+  deleted: number;
+}
+/**
+ * A record with its position.
+ */
+export interface ScannedRecord {
+  partition: number;
+  offset: number;
+  timeMs: number;
+  key: string | null;
+  keyEncoding: "text" | "base64";
+  /**
+   * Null for a tombstone.
+   */
+  payload: string | null;
+  encoding: "text" | "base64";
+  headers: RecordHeader[];
+  /**
+   * Size of the whole value.
+   */
+  bytes: number;
+  /**
+   * Whether a part of the key, the value or the headers is missing.
+   */
+  truncated: boolean;
+}
+/**
+ * A header of a record. Names may repeat.
+ */
+export interface RecordHeader {
+  name: string;
+  value: string | null;
+  encoding: "text" | "base64";
+}
+/**
+ * Up to 1000 records, in a request of up to 8 MiB.
+ */
+export interface NewRecords {
+  records: NewRecord[];
+}
+/**
+ * A record to produce.
+ */
+export interface NewRecord {
+  /**
+   * Default: by the murmur2 hash of the key, as in Kafka's Java producer.
+   */
+  partition?: number;
+  /**
+   * Default: now.
+   */
+  timeMs?: number;
+  key?: string | null;
+  keyEncoding?: "text" | "base64";
+  /**
+   * Null for a tombstone.
+   */
+  payload: string | null;
+  encoding?: "text" | "base64";
+  headers?: RecordHeader[];
+}
+/**
+ * The outcomes, in the order of the request. After a failure, the later records of that partition are rejected.
+ */
+export interface ProducedRecords {
+  items: ProducedRecord[];
+}
+/**
+ * The outcome of producing a record.
+ */
+export interface ProducedRecord {
+  partition: number;
+  /**
+   * With `unknown`, the record may have been stored.
+   */
+  outcome: "stored" | "rejected" | "unknown";
+  offset?: number;
+  error?: string;
+}
+/**
+ * The description of a topic setting.
+ */
+export interface TopicSetting {
+  name: string;
+  defaultValue: string;
+  choices: string[];
+  description: string;
+}
+/**
+ * A Kafka ACL.
+ */
+export interface KafkaAcl {
+  /**
+   * `topic`, `group` or `transactional_id`.
+   */
+  resource: string;
+  /**
+   * `literal` or `prefixed`.
+   */
+  pattern: string;
+  /**
+   * A name, a prefix, or `*`.
+   */
+  name: string;
+  /**
+   * `User:NAME` or `User:*`.
+   */
+  principal: string;
+  /**
+   * An address or `*`.
+   */
+  host: string;
+  /**
+   * Such as `all`, `read`, `write` or `alter_configs`.
+   */
+  operation: string;
+  /**
+   * `allow` or `deny`.
+   */
+  permission: string;
+}
+/**
+ * Up to 100 ACLs to add, and 100 to remove.
+ */
+export interface KafkaAclChange {
+  add?: KafkaAcl[];
+  remove?: KafkaAcl[];
+}
+/**
+ * The quotas of a user, a client id or a pair, per node.
+ */
+export interface ClientQuota {
+  /**
+   * Empty for the default of all users.
+   */
+  user?: string;
+  /**
+   * Empty for the default of all client ids.
+   */
+  client?: string;
+  producerByteRate?: number;
+  consumerByteRate?: number;
+  requestPercentage?: number;
 }
 /**
  * Records of a partition.
@@ -2146,6 +2398,21 @@ export interface RouteClause {
    * Present if values are replaced with `***`, for a user who may not change routes. A request with this field is rejected.
    */
   redacted?: boolean;
+}
+/**
+ * A route, the default filters, the settings or the declaration order, as lines for display.
+ */
+export interface RouteDiff {
+  name: string;
+  before: string[];
+  after: string[];
+}
+/**
+ * The validation errors and the effect of a change to a route.
+ */
+export interface RoutePreview {
+  problems: string[];
+  diff: RouteDiff;
 }
 /**
  * A version of the gateway routes.

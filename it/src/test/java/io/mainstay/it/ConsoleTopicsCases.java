@@ -27,6 +27,7 @@ abstract class ConsoleTopicsCases extends ConsoleCases {
         browser.fill("settings", "retention.ms=60000000");
         browser.click("Create");
         browser.awaitText("h1", "payments");
+        browser.click("Settings");
         browser.awaitText(".fields, table", "60000000");
 
         readOneOfThree("billing", new TopicPartition("payments", 0));
@@ -47,7 +48,7 @@ abstract class ConsoleTopicsCases extends ConsoleCases {
 
         browser.click("payments");
         browser.awaitText("h1", "payments");
-        browser.click("Browse");
+
         browser.awaitText("[aria-label=Records] tbody th", "record 2");
         browser.click("Delete\u2026");
         browser.click("Delete");

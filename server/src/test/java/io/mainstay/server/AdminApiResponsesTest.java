@@ -332,7 +332,7 @@ class AdminApiResponsesTest {
             case "boolean" -> MAPPER.valueToTree(false);
             case "array" -> MAPPER.createArrayNode();
             case "object" -> MAPPER.createObjectNode();
-            default -> MAPPER.valueToTree("a1");
+            default -> MAPPER.valueToTree("1");
         };
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
+import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.UpdateSupport;
@@ -102,7 +103,10 @@ final class UpdateRouteCommand extends AdminCommand {
                         ? RouteClauses.copy(current, RouteClauses.FILTERS)
                         : filters);
         body.put("metadata", UpdateSupport.mergeEntries(current, "metadata", metadata, unset));
-        Object response = client.put(path, body);
+        // Release 0.2.0 reports no revision.
+        Object revision = CliJson.member(current, "revision");
+        Object response =
+                client.put(revision == null ? path : path + "?ifRevision=" + revision, body);
         printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }

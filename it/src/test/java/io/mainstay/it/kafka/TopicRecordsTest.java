@@ -8,6 +8,7 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,8 +113,34 @@ class TopicRecordsTest {
         return found;
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void mergeSpansMorePartitionsThanOneRequestReads() throws Exception {
+        pagesHaveEveryMatchOnceInTimeOrder(300, "zstd");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void scanCrossesTheGapsOfCompaction() throws Exception {
+        ok(
+                "create compacted --partitions 1 --set cleanup.policy=compact --set segment.ms=1 --set min.cleanable.dirty.ratio=0 --set max.compaction.lag.ms=1");
+        Path file =
+                Files.writeString(
+                        directory.resolve("compacted"),
+                        "a:first\n" + "b:old\n".repeat(5_000) + "b:new\nc:last");
+        ok("produce compacted --key-separator : --file " + file);
+        Conditions.await(
+                "the compaction",
+                Duration.ofMinutes(1),
+                () -> scan("compacted", "key", Map.of("count", 1000)).size() == 3);
+        assertThat(scan("compacted", "payload", Map.of("count", 1)))
+                .containsExactly("first", "new", "last");
+        assertThat(scan("compacted", "payload", Map.of("count", 1, "backward", true)))
+                .containsExactly("last", "new", "first");
+    }
+
     @ParameterizedTest
-    @CsvSource({"5, none", "2, zstd", "300, none"})
+    @CsvSource({"5, none", "2, zstd"})
     void pagesHaveEveryMatchOnceInTimeOrder(int partitions, String compression) throws Exception {
         String topic = "merge-" + partitions;
         ok("create " + topic + " --partitions " + partitions);

@@ -172,6 +172,9 @@ class TransactionsAtAnyNodeTest {
                                 .find());
         assertThat(dtm(second, "GET /resetCronTime", "", 200)).contains("\"succeed_count\":1");
         api(second, "POST /transactions/stalled/stop", "{'reason':'test'}", 200);
+        assertThat(api(first, "GET /transactions/stalled/history", "", 200))
+                .contains("\"payload\":\"{}\"", "\"attempt\":1");
+        api(second, "GET /transactions/never/history", "", 404);
         api(second, "GET /transactions/never", "", 404);
     }
 

@@ -2,7 +2,6 @@ package io.mainstay.topics.api;
 
 import io.mainstay.common.QualifiedName;
 
-import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
@@ -51,6 +50,9 @@ public record KafkaAcl(
 
     public static final String ANY = "*";
     public static final String ALL_USERS = "User:*";
+
+    /// TWO_PHASE_COMMIT, the highest operation code of Kafka 4.
+    private static final byte LAST_OPERATION = 15;
 
     private static final int MAX_CHARACTERS = 1_024;
     private static final Set<Byte> RESOURCES = Set.of(TOPIC, GROUP, TRANSACTIONAL_ID);
@@ -118,8 +120,7 @@ public record KafkaAcl(
                 || host.length() > MAX_CHARACTERS) {
             return "Principal must be User:NAME or User:*, and host must be an address or *";
         }
-        AclOperation known = AclOperation.fromCode(operation);
-        if (known == AclOperation.ANY || known == AclOperation.UNKNOWN) {
+        if (operation < ALL || operation > LAST_OPERATION) {
             return "Operation must not be ANY or UNKNOWN";
         }
         return permission == ALLOW || permission == DENY

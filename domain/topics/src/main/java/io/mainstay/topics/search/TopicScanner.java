@@ -185,6 +185,7 @@ public final class TopicScanner {
             case ReadOutcome.NotLeader() ->
                     throw unreadable(partition, "it has no reachable leader");
             case ReadOutcome.Corrupt(String message) -> throw unreadable(partition, message);
+            case ReadOutcome.Unavailable(String message) -> throw unreadable(partition, message);
         }
         enqueue(scan);
         return advance();

@@ -26,6 +26,7 @@ import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.batch.RecordProducer;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.search.RecordSearcher;

@@ -1368,6 +1368,7 @@ paths:
       operationId: topics
       summary: Lists the topics, with their sizes. Requires the VIEWER role.
       parameters:
+        - { name: hideInternal, in: query, description: Omits the topics of consumer offsets and transaction state., schema: { type: boolean, default: false } }
         - $ref: "#/components/parameters/Namespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2990,6 +2991,7 @@ paths:
           application/json:
             schema:
               type: object
+              required: [session]
               properties:
                 session: { type: string }
                 holder: { type: string, description: Distinguishes several requests of one session., default: "-" }
@@ -3039,6 +3041,7 @@ paths:
           application/json:
             schema:
               type: object
+              required: [session]
               properties:
                 session: { type: string }
                 holder: { type: string, description: Distinguishes several participants of one session., default: "-" }
@@ -3098,6 +3101,7 @@ paths:
           application/json:
             schema:
               type: object
+              required: [session]
               properties:
                 session: { type: string }
                 member: { type: string, description: Distinguishes several members of one session., default: "-" }
@@ -5031,8 +5035,10 @@ components:
       allOf:
         - { $ref: "#/components/schemas/RouteSummary" }
         - type: object
-          required: [predicateClauses, filterClauses, metadata, connectTimeoutMs, responseTimeoutMs, longestMs, longest]
+          required: [predicateClauses, filterClauses, metadata, connectTimeoutMs, responseTimeoutMs, longestMs, longest, revision, missingNodes]
           properties:
+            revision: { type: integer, description: "The revision of all routes, for `ifRevision`." }
+            missingNodes: { type: integer, description: "With `cluster=true`, the number of nodes whose stats are missing." }
             predicateClauses: { type: array, items: { $ref: "#/components/schemas/RouteClause" }, description: "The `predicates` in structured form, which is unambiguous." }
             filterClauses: { type: array, items: { $ref: "#/components/schemas/RouteClause" }, description: The `filters` in structured form. }
             metadata: { type: object, additionalProperties: { type: string } }

@@ -20,9 +20,12 @@ record RouteDetailsJson(
         long connectTimeoutMs,
         long responseTimeoutMs,
         long longestMs,
-        List<String> longest) {
+        List<String> longest,
+        long revision,
+        int missingNodes) {
 
-    static RouteDetailsJson of(RouteTraffic traffic, RouteRedactor redactor) {
+    static RouteDetailsJson of(
+            RouteTraffic traffic, RouteRedactor redactor, long revision, int missingNodes) {
         Route route = traffic.route();
 
         return new RouteDetailsJson(
@@ -35,6 +38,8 @@ record RouteDetailsJson(
                 route.connectTimeoutMs(),
                 route.responseTimeoutMs(),
                 route.worstCase().ms(),
-                route.worstCase().parts());
+                route.worstCase().parts(),
+                revision,
+                missingNodes);
     }
 }

@@ -64,10 +64,16 @@ record RouteListCalls(Supplier<GatewayStats> stats) {
         RouteRedactor redactor = RouteRedactor.of(request.principal());
         withRoutes(
                 request,
-                (_, routes) -> {
+                (report, routes) -> {
                     for (RouteTraffic each : routes) {
                         if (each.route().id().equals(id)) {
-                            request.respond(200, RouteDetailsJson.of(each, redactor));
+                            request.respond(
+                                    200,
+                                    RouteDetailsJson.of(
+                                            each,
+                                            redactor,
+                                            report.revision(),
+                                            report.missingNodes()));
                             return;
                         }
                     }

@@ -91,9 +91,11 @@ final class TopicAdminCalls {
                         TopicAdminCalls::browse));
     }
 
-    private static void listTopics(AdminRequest request, TopicNamespace namespace) {
+    private static void listTopics(AdminRequest request, TopicNamespace namespace)
+            throws BadRequestException {
         TopicStore logs = namespace.store();
-        Collection<TopicView> topics = logs.topics().all();
+        Collection<TopicView> topics =
+                request.queryFlag("hideInternal") ? namespace.clientTopics() : logs.topics().all();
         var pager = ListPager.of(TopicJson.class, TopicJson::name);
         CompletableFuture<Optional<Map<String, List<GroupLag>>>> consumers =
                 namespace

@@ -1,10 +1,9 @@
-package io.mainstay.topics.service;
+package io.mainstay.topics.batch;
 
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
-import io.mainstay.topics.batch.BatchPolicy;
 
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.compress.Compression;
@@ -23,7 +22,7 @@ import java.util.concurrent.Executor;
 
 /// Executes one [TopicStore#produce]. A partition has one batch in flight, so that a failure leaves
 /// no gap in its records.
-final class RecordProducer {
+public final class RecordProducer {
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private final TopicStore store;
@@ -34,7 +33,8 @@ final class RecordProducer {
     /// Each element is written once, by the appends of its partition.
     private final NewRecord.Result[] results;
 
-    RecordProducer(TopicStore store, TopicView topic, List<NewRecord> records, Executor workers) {
+    public RecordProducer(
+            TopicStore store, TopicView topic, List<NewRecord> records, Executor workers) {
         this.store = store;
         this.topic = topic;
         this.records = records;
@@ -42,7 +42,7 @@ final class RecordProducer {
         this.results = new NewRecord.Result[records.size()];
     }
 
-    CompletableFuture<List<NewRecord.Result>> start() {
+    public CompletableFuture<List<NewRecord.Result>> start() {
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
         for (int i = 0; i < records.size(); i++) {
             byPartition.computeIfAbsent(partitionOf(records.get(i)), _ -> new ArrayList<>()).add(i);

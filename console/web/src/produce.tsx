@@ -1,0 +1,68 @@
+import type { RecordHeader, ScannedRecord } from "./api/schema";
+import { Dialog, InputError } from "./dialog";
+import { Check, Choice, Field, textOf } from "./forms";
+import { plainText } from "./text";
+import { type TopicDetails, topicApi } from "./topic-api";
+
+interface Props {
+  topic: TopicDetails;
+  /** The record whose content the form starts with. */
+  copyOf: ScannedRecord | null;
+  onResult: (text: string) => void;
+  close: () => void;
+}
+
+const encodingOf = (format: string): "text" | "base64" => (format === "base64" ? "base64" : "text");
+
+function parseHeaders(lines: string): RecordHeader[] {
+  return lines.split("\n").filter((line) => line.trim() !== "").map((line) => {
+    const at = line.indexOf("=");
+    if (at < 0) {
+      throw new InputError(`A header must be name=value: ${plainText(line)}`);
+    }
+    return { name: line.slice(0, at), value: line.slice(at + 1), encoding: "text" };
+  });
+}
+
+/** Produces one record. JSON is validated, and sent as it was typed. */
+export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
+  const produce = async (fields: FormData) => {
+    const format = textOf(fields, "format");
+    const key = textOf(fields, "recordKey");
+    const value = textOf(fields, "value");
+    const partition = textOf(fields, "toPartition");
+    if (format === "json") {
+      try {
+        JSON.parse(value);
+      } catch (failure) {
+        throw new InputError(`The value is not JSON: ${(failure as Error).message}`);
+      }
+    }
+    // Form fields normalize line breaks, so an unchanged field is taken from the original.
+    const result = await topicApi.produce(topic.name, {
+      key: copyOf?.key?.replace(/[\r\n]/g, "") === key ? copyOf.key : key || null,
+      keyEncoding: encodingOf(textOf(fields, "keyFormat")),
+      payload: format === "tombstone" ? null : copyOf?.payload?.replace(/\r\n?/g, "\n") === value ? copyOf.payload : value,
+      encoding: encodingOf(format),
+      headers: [...(fields.has("keepHeaders") ? copyOf!.headers : []), ...parseHeaders(textOf(fields, "headers"))],
+      ...(partition !== "" && { partition: Number(partition) }),
+    });
+    if (result.outcome !== "stored") {
+      throw new InputError(`${result.outcome === "unknown" ? "The record may have been stored" : "The record was rejected"}: ${result.error}`);
+    }
+    onResult(`Produced to partition ${result.partition} at offset ${result.offset}.`);
+  };
+  return (
+    <Dialog title={"Produce to " + plainText(topic.name)} action="Produce" close={close} run={produce}>
+      <div class="pairs">
+        <Field label="Key" name="recordKey" value={copyOf?.key ?? ""} placeholder="none" />
+        <Choice label="Key format" name="keyFormat" value={copyOf?.keyEncoding ?? "text"} choices={{ text: "Text", base64: "Base64" }} />
+        <Field label="Partition" name="toPartition" type="number" min={0} max={topic.partitions.length - 1} placeholder="by key" />
+        <Choice label="Value format" name="format" value={copyOf?.payload === null ? "tombstone" : (copyOf?.encoding ?? "text")} choices={{ text: "Text", json: "JSON", base64: "Base64", tombstone: "Tombstone (no value)" }} />
+      </div>
+      <Field label="Value" name="value" rows={9} value={copyOf?.payload ?? ""} />
+      <Field label="Headers" name="headers" rows={2} placeholder="name=value, one per line" />
+      {copyOf !== null && copyOf.headers.length > 0 && <Check label="Keep the headers of the original" name="keepHeaders" on />}
+    </Dialog>
+  );
+}

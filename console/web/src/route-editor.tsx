@@ -1,0 +1,65 @@
+import { useState } from "preact/hooks";
+import { api } from "./api";
+import type { Route, RouteDetails, RoutePreview } from "./api/schema";
+import { Dialog } from "./dialog";
+import { Field, textOf } from "./forms";
+import { link } from "./hash-router";
+import { LineDiff } from "./line-diff";
+import { formatClauses, formatPairs, parseClauses, parsePairs } from "./route-text";
+import { Text, plainText } from "./text";
+
+/**
+ * Edits a route in two steps: the node validates it and shows the diff, and then stores it, unless
+ * it was changed meanwhile.
+ *
+ * @param route the route when the editor was opened; null to create one
+ */
+export function RouteEditor({ route, close }: { route: RouteDetails | null; close: () => void }) {
+  const [reviewed, setReviewed] = useState<(RoutePreview & { request: string }) | null>(null);
+  const isValid = reviewed !== null && reviewed.problems.length === 0;
+  const submit = async (fields: FormData) => {
+    const id = route?.id ?? textOf(fields, "routeId").trim();
+    const body: Route = {
+      uri: textOf(fields, "uri").trim(),
+      order: Number(textOf(fields, "order")),
+      predicates: parseClauses(textOf(fields, "predicates")),
+      filters: parseClauses(textOf(fields, "filters")),
+      metadata: parsePairs(textOf(fields, "metadata")),
+    };
+    const request = JSON.stringify([id, body]);
+    if (!isValid || reviewed.request !== request) {
+      setReviewed({ ...(await api.previewRoute(id, body, route?.revision)), request });
+      return false;
+    }
+    await api.putRoute(id, body, route?.revision);
+    location.hash = link("routes", "route", id);
+    return true;
+  };
+  return (
+    <Dialog title={route === null ? "New route" : "Edit route " + plainText(route.id)} action={isValid ? "Save" : "Review"} wide close={close} run={submit}>
+      <div class="whole halves">
+        <div class="stack" onInput={() => setReviewed(null)}>
+          {route === null && <Field label="ID" name="routeId" required />}
+          <div class="pairs">
+            <Field label="Target" name="uri" value={route?.uri} required placeholder="lb://orders" />
+            <Field label="Order (lowest matches first)" name="order" type="number" value={route?.order ?? 0} />
+          </div>
+          <Field label="Predicates" name="predicates" rows={3} value={formatClauses(route?.predicateClauses ?? [])} placeholder="Path=/orders/**" note="One per line. Without any, the route matches every request." />
+          <Field label="Filters" name="filters" rows={7} value={formatClauses(route?.filterClauses ?? [])} placeholder={"StripPrefix=1\nRetry\n  retries: 3"} note="Name=a,b, or a name followed by indented key: value lines" />
+          <Field label="Metadata" name="metadata" rows={2} value={formatPairs(route?.metadata ?? {})} placeholder="response-timeout: 5s" />
+        </div>
+        <div aria-live="polite">
+          {reviewed === null ? (
+            <p class="panel notice">Review validates the route and shows what will change. Nothing takes effect until you save.</p>
+          ) : (
+            <>
+              {reviewed.problems.map((each) => <p key={each} class="banner bad"><Text value={each} /></p>)}
+              <LineDiff {...reviewed.diff} />
+              {isValid && <p class="status ok">The route is valid.</p>}
+            </>
+          )}
+        </div>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,88 @@
+import { useState } from "preact/hooks";
+import { api } from "./api";
+import type { RouteVersion } from "./api/schema";
+import { type Column, DataTable } from "./data-table";
+import { Dialog } from "./dialog";
+import { count, dateTime } from "./format";
+import { LineDiff } from "./line-diff";
+import { live } from "./live";
+import { PAGE_SIZE, Pager, pageOf, useListControls } from "./paging";
+import { usePolled } from "./polling";
+import { Text } from "./text";
+
+const POLL_INTERVAL_MS = 2_000;
+
+/** Lists the versions of the routes with their changes, and rolls back to one. */
+export function RouteHistory() {
+  const list = useListControls("");
+  const [epoch, setEpoch] = useState(0);
+  const { value: versions, problem } = usePolled("route versions", api.routeVersions, epoch, POLL_INTERVAL_MS);
+  const [chosen, setChosen] = useState<number | null>(null);
+  const [rollback, setRollback] = useState<{ from: number; to: number } | null>(null);
+  const latest = versions?.[0]?.revision;
+  if (versions === null || latest === undefined) {
+    return versions === null && problem === "" ? null : <p class="panel notice">{problem || "No changes yet."}</p>;
+  }
+  const selected = chosen ?? latest;
+  // A user who is bound to namespaces sees only their own versions.
+  const seesAll = !live.session?.namespaces?.length;
+  const columns: Column<RouteVersion>[] = [
+    {
+      title: "Change",
+      kind: "name",
+      cell: (each) => (
+        <>
+          <button data-row type="button" class="row" aria-current={each.revision === selected} onClick={() => setChosen(each.revision)}><Text value={each.what} /></button>
+          {seesAll && each.revision === latest && <span class="tag accent">current</span>}
+          <small class="below">{dateTime(each.atMs)} by <Text value={each.by || "anonymous"} /></small>
+        </>
+      ),
+    },
+    { title: "Revision", kind: "number", cell: (each) => each.revision },
+    { title: "Routes", kind: "number", cell: (each) => count(each.routes) },
+  ];
+  return (
+    <div class="whole halves versions">
+      <DataTable page={pageOf(versions, list.part, () => [], {})} list={list} columns={columns} keyOf={(each) => each.revision} />
+      <div>
+        <div class="title">
+          <p>Changes of revision {selected}</p>
+          {live.canWrite && seesAll && selected !== latest && <button type="button" onClick={() => setRollback({ from: latest, to: selected })}>Roll back to this…</button>}
+        </div>
+        <Changes key={selected} to={selected} />
+      </div>
+      {rollback !== null && (
+        <Dialog
+          title={`Roll back to revision ${rollback.to}`}
+          action="Roll back"
+          danger
+          wide
+          close={() => setRollback(null)}
+          run={async () => {
+            await api.restoreRoutes(rollback.to, rollback.from);
+            setChosen(null);
+            setEpoch(epoch + 1);
+          }}
+        >
+          <p>This makes the following changes, in all namespaces. It creates a new revision, so it can be undone.</p>
+          <Changes {...rollback} />
+        </Dialog>
+      )}
+    </div>
+  );
+}
+
+function Changes({ from, to }: { from?: number; to: number }) {
+  const [page, setPage] = useState(1);
+  const { value, notFound, problem } = usePolled(`diff ${from} ${to} ${page}`, () => api.routeDiff(to, from, page, PAGE_SIZE), 0);
+  if (value === null) {
+    return <p class="panel notice">{notFound ? "The revision to compare with is no longer retained." : problem || "Loading…"}</p>;
+  }
+  return (
+    <div>
+      {value.total === 0 && <p class="panel notice">No differences.</p>}
+      {value.items.map((each) => <LineDiff key={each.name} {...each} />)}
+      <Pager page={value} goToPage={setPage} />
+    </div>
+  );
+}

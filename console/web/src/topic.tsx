@@ -1,0 +1,220 @@
+import { useState } from "preact/hooks";
+import type { Partition, TopicSetting } from "./api/schema";
+import { Groups } from "./consumer-groups";
+import { type Column, DataTable } from "./data-table";
+import { Dialog } from "./dialog";
+import { bytes, count, pluralize, span } from "./format";
+import { Field, textOf } from "./forms";
+import { link, linkBack } from "./hash-router";
+import { Acls } from "./kafka-access";
+import { live, useLive } from "./live";
+import { Facts, ResourceHeading, Tabs } from "./page-parts";
+import { pageOf, useListControls, useScrollToTop } from "./paging";
+import { Plot } from "./plot";
+import { usePolled } from "./polling";
+import { perSecond } from "./queues";
+import { useRateSamples } from "./rate-samples";
+import { Records } from "./records";
+import { Search } from "./search";
+import { Text, plainText } from "./text";
+import { type TopicDetails, topicApi } from "./topic-api";
+
+const POLL_INTERVAL_MS = 2_000;
+
+const recordsOf = (each: Partition) => (each.end === null || each.start === null ? null : each.end - each.start);
+const shown = (n: number | null, format = count) => (n === null ? "–" : format(n));
+const isUnderReplicated = (each: Partition) => each.inSyncReplicas.length < each.replicas.length;
+
+/** Returns null if a partition is unavailable. */
+function total(topic: TopicDetails | null, of: (partition: Partition) => number | null): number | null {
+  return topic === null || topic.partitions.some((each) => of(each) === null) ? null : topic.partitions.reduce((sum, each) => sum + of(each)!, 0);
+}
+
+/** Shows one topic. */
+export function TopicPage({ name, tab }: { name: string; tab: string }) {
+  useScrollToTop();
+  useLive();
+  const [epoch, setEpoch] = useState(0);
+  const { value: topic, notFound, problem } = usePolled("topic " + name, () => topicApi.one(name), epoch, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState<"" | "grow" | "delete">("");
+  const written = useRateSamples(total(topic, (each) => each.end), topic);
+  const stored = useRateSamples(total(topic, (each) => each.bytes), topic);
+  const close = () => setOpenDialog("");
+  const tabs = { ...(live.canWrite && { records: "Records" }), partitions: "Partitions", consumers: "Consumers", settings: "Settings", ...(live.isAdmin && { acls: "ACLs" }) };
+  const current = Object.hasOwn(tabs, tab) ? tab : Object.keys(tabs)[0]!;
+  return (
+    <>
+      <ResourceHeading name={name} up={linkBack("topics", "topics")} upLabel="All topics">
+        {topic !== null && !notFound && live.canWrite && (
+          <>
+            <button type="button" onClick={() => setOpenDialog("grow")}>Add partitions…</button>
+            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>Delete…</button>
+          </>
+        )}
+      </ResourceHeading>
+      {(notFound || problem !== "") && <p class="panel notice">{problem || "This topic does not exist."}</p>}
+      {topic !== null && !notFound && (
+        <>
+          <Summary topic={topic} rate={written.at(-1)?.perS ?? null} />
+          <Tabs titles={tabs} current={current} href={(each) => linkBack("topics", "topics", name, each)} />
+          {current === "records" && <Records key={topic.id} topic={topic} />}
+          {current === "partitions" && (
+            <>
+              <div class="plots">
+                <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} minScale={1} />
+                <Plot title="Size" hint="Bytes in one replica of each partition" history={stored} value={(s) => s.figure} format={bytes} minScale={1024} inBytes />
+              </div>
+              <Partitions topic={topic} />
+            </>
+          )}
+          {current === "consumers" && <Groups topic={name} />}
+          {current === "settings" && <Settings topic={topic} changed={() => setEpoch(epoch + 1)} />}
+          {current === "acls" && <Acls topic={name} />}
+          {openDialog === "grow" && (
+            <Dialog title={"Add partitions to " + plainText(name)} action="Add" close={close} run={async (fields) => void (await topicApi.update(name, { partitions: Number(textOf(fields, "partitions")) }))}>
+              <Field label="New total" name="partitions" type="number" value={topic.partitions.length + 1} min={topic.partitions.length + 1} required note="This cannot be undone, and changes which partition a key maps to." />
+            </Dialog>
+          )}
+        </>
+      )}
+      {openDialog === "delete" && (
+        <Dialog
+          title={"Delete topic " + plainText(name)}
+          action="Delete"
+          danger
+          close={close}
+          run={async () => {
+            await topicApi.remove(name);
+            location.hash = link("topics");
+          }}
+        >
+          <p>All its records, and the offsets that consumer groups have committed for it, will be deleted.</p>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Summary({ topic, rate }: { topic: TopicDetails; rate: number | null }) {
+  const offline = topic.partitions.filter((each) => each.end === null).length;
+  const behind = topic.partitions.filter(isUnderReplicated).length;
+  const policy = topic.settings["cleanup.policy"] ?? "";
+  const limits = ["retention.ms", "retention.bytes"].map((key) => inUnits(key, topic.settings[key] ?? "")).filter((each) => each !== "");
+  return (
+    <Facts
+      tiles
+      values={{
+        Records: shown(total(topic, recordsOf)),
+        Size: shown(total(topic, (each) => each.bytes), bytes),
+        Produced: shown(rate, perSecond),
+        Partitions: <>{count(topic.partitions.length)}{offline > 0 && <small class="bad">{count(offline)} unavailable</small>}</>,
+        "Replication factor": <>{topic.replicationFactor}{behind > 0 && <small class="bad">{count(behind)} under-replicated</small>}</>,
+        Retention: <>{(policy.includes("delete") && limits.join(", ")) || "unlimited"}{policy.includes("compact") && <small>compacted</small>}</>,
+      }}
+    />
+  );
+}
+
+const PARTITION_ORDERS = {
+  partition: (each: Partition) => each.partition,
+  leader: (each: Partition) => each.leader,
+  records: (each: Partition) => recordsOf(each) ?? -1,
+  bytes: (each: Partition) => each.bytes ?? -1,
+};
+
+function Partitions({ topic }: { topic: TopicDetails }) {
+  const list = useListControls("partition");
+  const largest = Math.max(1, ...topic.partitions.map((each) => each.bytes ?? 0));
+  const columns: Column<Partition>[] = [
+    { title: "Partition", sort: "partition", cell: (each) => each.partition },
+    { title: "Leader", sort: "leader", cell: (each) => (each.leader < 0 ? <span class="status bad">none</span> : <a href={link("nodes")}>node {each.leader}</a>) },
+    {
+      title: "Replicas",
+      cell: (each) =>
+        each.replicas.map((node) => {
+          const isInSync = each.inSyncReplicas.includes(node);
+          return <span key={node} class={isInSync ? "replica status ok" : "replica status bad"}>node {node}{!isInSync && " (out of sync)"}</span>;
+        }),
+    },
+    { title: "Start offset", kind: "number", cell: (each) => shown(each.start) },
+    { title: "End offset", kind: "number", cell: (each) => shown(each.end) },
+    { title: "Records", sort: "records", kind: "number", cell: (each) => shown(recordsOf(each)) },
+    {
+      title: "Size",
+      sort: "bytes",
+      kind: "number",
+      cell: (each) => (
+        <span class="lease">
+          {shown(each.bytes, bytes)}
+          <span class="gauge"><span style={{ width: `${(100 * (each.bytes ?? 0)) / largest}%` }} /></span>
+        </span>
+      ),
+    },
+  ];
+  return <DataTable page={pageOf(topic.partitions, list.part, () => [], PARTITION_ORDERS)} list={list} columns={columns} keyOf={(each) => each.partition} />;
+}
+
+/** Formats a setting that is a duration or a size; empty for any other, and for "no limit". */
+function inUnits(key: string, value: string): string {
+  if (!/^\d{1,15}$/.test(value)) {
+    return "";
+  }
+  return key.endsWith(".ms") ? span(Number(value)) : key.endsWith(".bytes") ? bytes(Number(value)) : "";
+}
+
+function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void }) {
+  const list = useListControls("changed");
+  const { value: settings } = usePolled("topic settings", topicApi.settings, 0);
+  const [edit, setEdit] = useState<{ setting: TopicSetting; reset: boolean } | null>(null);
+  const isChanged = (each: TopicSetting) => Object.hasOwn(topic.changed, each.name);
+  const valueOf = (each: TopicSetting) => topic.settings[each.name] ?? "";
+  const columns: Column<TopicSetting>[] = [
+    { title: "Setting", sort: "name", kind: "name", cell: (each) => <>{each.name}<small class="below">{each.description}</small></> },
+    {
+      title: "Value",
+      cell: (each) => (
+        <>
+          <Text value={valueOf(each)} max={40} />
+          {isChanged(each) && <span class="tag accent">changed</span>}
+          <small class="below">{inUnits(each.name, valueOf(each))}</small>
+        </>
+      ),
+    },
+    {
+      title: "",
+      cell: (setting) =>
+        live.canWrite && (
+          <div class="buttons">
+            {isChanged(setting) && <button type="button" aria-label={"Reset " + setting.name} onClick={() => setEdit({ setting, reset: true })}>Reset…</button>}
+            <button type="button" aria-label={"Edit " + setting.name} onClick={() => setEdit({ setting, reset: false })}>Edit…</button>
+          </div>
+        ),
+    },
+  ];
+  const page = pageOf(settings ?? [], list.part, (each) => [each.name], { name: (each) => each.name, changed: (each) => (isChanged(each) ? 0 : 1) });
+  return (
+    <>
+      <div class="title toolbar">
+        <p>{pluralize(Object.keys(topic.changed).length, "changed setting")}</p>
+        <Search label="Find settings" value={list.part.name} onInput={list.find} />
+      </div>
+      <DataTable page={page} list={list} columns={columns} keyOf={(each) => each.name} />
+      {edit !== null && (
+        <Dialog
+          title={(edit.reset ? "Reset " : "Edit ") + edit.setting.name}
+          action={edit.reset ? "Reset" : "Save"}
+          close={() => setEdit(null)}
+          run={async (fields) => {
+            const key = edit.setting.name;
+            await topicApi.update(topic.name, edit.reset ? { reset: [key] } : { settings: { [key]: textOf(fields, "value").trim() } });
+            changed();
+          }}
+        >
+          <p>{edit.setting.description}</p>
+          <p>Default: <Text value={edit.setting.defaultValue} /> <small>{inUnits(edit.setting.name, edit.setting.defaultValue)}</small></p>
+          {!edit.reset && <Field label="Value" name="value" value={valueOf(edit.setting)} suggestions={edit.setting.choices} />}
+        </Dialog>
+      )}
+    </>
+  );
+}
