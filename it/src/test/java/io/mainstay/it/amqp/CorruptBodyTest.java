@@ -34,7 +34,8 @@ class CorruptBodyTest {
         assumeTrue(
                 System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
                 "only our own node's disk");
-        try (NodeProcess node = NodeProcess.start(directory)) {
+        // The journal is long enough that the message is not sealed.
+        try (NodeProcess node = NodeProcess.start(directory, "journal.segment-bytes=64MiB")) {
             BrokerFixture broker = BrokerFixture.of(node);
             publish(broker);
             Path damaged = corruptBody();
