@@ -10,6 +10,6 @@ export const trafficApi = {
   protocols: () => call<schema.Protocols>("GET", "traffic/protocols"),
   /** @param protocol empty for all */
   clientConnections: (protocol: string, query: ListQuery) =>
-    call<schema.ClientConnections & Page<ClientConnection>>("GET", `traffic/connections?protocol=${name(protocol)}&${listQuery(query)}`),
+    call<schema.ClientConnections & Page<ClientConnection>>("GET", `traffic/connections?protocol=${name(protocol)}&search=${name(query.name)}&${listQuery(query)}`),
   serviceMap: (namespace: string, search: string) => call<schema.ServiceMap>("GET", `traffic/map?namespace=${name(namespace)}&name=${name(search)}`),
 };

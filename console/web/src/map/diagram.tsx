@@ -3,7 +3,7 @@ import type { MapEdge } from "../api";
 import { count, figure } from "../format";
 import { plainText, Text } from "../text";
 import { KIND_NAMES, edgeId, nameOf, type Box, type Graph } from "./graph";
-import { BOX_HEIGHT, BOX_WIDTH, layOut, type Line } from "./layout";
+import { BOX_WIDTH, layOut, type Line } from "./layout";
 
 /** A wider diagram scrolls instead of shrinking further. */
 const MIN_SCALE = 0.7;
@@ -40,7 +40,7 @@ export function Diagram({ graph, focus, onFocus }: Props) {
         const slot = boxes.get(box.id);
         return (
           slot !== undefined && (
-            <foreignObject key={box.id} x={slot.x} y={slot.y - BOX_HEIGHT / 2} width={BOX_WIDTH} height={BOX_HEIGHT}>
+            <foreignObject key={box.id} x={slot.x} y={slot.y - slot.boxHeight / 2} width={BOX_WIDTH} height={slot.boxHeight}>
               <button
                 type="button"
                 class={box.members.length > 1 ? "vertex stack" : "vertex"}

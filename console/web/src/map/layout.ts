@@ -6,7 +6,9 @@ import type { MapEdge } from "../api";
 import { edgeId } from "./graph";
 
 export const BOX_WIDTH = 148;
-export const BOX_HEIGHT = 44;
+const MIN_BOX_HEIGHT = 44;
+/** The height that a box needs for each line on one side. */
+const PORT_HEIGHT = 14;
 const LABEL_WIDTH = 48;
 const GAP = 26;
 const MARGIN = 16;
@@ -22,6 +24,8 @@ export interface Slot {
   y: number;
   width: number;
   height: number;
+  /** The part of `height` that a box fills; 0 for other slots. */
+  boxHeight: number;
   neighbours: Slot[];
 }
 
@@ -41,13 +45,13 @@ export function layOut(unordered: MapEdge[]) {
   const columns: Slot[][] = [];
   const slot = (column: number, height: number): Slot => {
     const x = MARGIN + Math.ceil(column / 2) * BOX_WIDTH + Math.floor(column / 2) * LABEL_WIDTH + column * GAP;
-    const created = { column, x, y: 0, width: column % 2 === 0 ? BOX_WIDTH : LABEL_WIDTH, height, neighbours: [] };
+    const created = { column, x, y: 0, width: column % 2 === 0 ? BOX_WIDTH : LABEL_WIDTH, height, boxHeight: 0, neighbours: [] };
     (columns[column] ??= []).push(created);
     return created;
   };
   const boxes = new Map<string, Slot>();
   for (const [id, rank] of ranks([...new Set(edges.flatMap((edge) => [edge.from, edge.to]))], links)) {
-    boxes.set(id, slot(2 * rank, BOX_HEIGHT + BOX_SPACING + (loops.some((edge) => edge.from === id) ? LABEL_HEIGHT : 0)));
+    boxes.set(id, slot(2 * rank, BOX_SPACING + (loops.some((edge) => edge.from === id) ? LABEL_HEIGHT : 0)));
   }
   const chains = links.map((edge) => {
     const [left, right] = [boxes.get(edge.from)!, boxes.get(edge.to)!].sort((a, b) => a.column - b.column) as [Slot, Slot];
@@ -60,6 +64,11 @@ export function layOut(unordered: MapEdge[]) {
     }
     return { edge, chain, reversed: left !== boxes.get(edge.from) };
   });
+  for (const box of boxes.values()) {
+    const onLeft = box.neighbours.filter((other) => other.column < box.column).length;
+    box.boxHeight = Math.max(MIN_BOX_HEIGHT, PORT_HEIGHT * (1 + Math.max(onLeft, box.neighbours.length - onLeft)));
+    box.height += box.boxHeight;
+  }
   position(columns);
   const lines = chains.map(({ edge, chain, reversed }): Line => ({ edge, reversed, path: pathOf(chain), label: { x: chain[1]!.x + LABEL_WIDTH / 2, y: chain[1]!.y } }));
   const all = columns.flat();
@@ -142,7 +151,7 @@ function separate(column: Slot[]) {
 /** Spreads the lines on one side of a box over its height. */
 function port(slot: Slot, toward: Slot): number {
   const onSide = slot.neighbours.filter((other) => other.column === toward.column).sort((a, b) => a.y - b.y);
-  return slot.y + ((onSide.indexOf(toward) + 1) / (onSide.length + 1) - 0.5) * BOX_HEIGHT;
+  return slot.y + ((onSide.indexOf(toward) + 1) / (onSide.length + 1) - 0.5) * slot.boxHeight;
 }
 
 function pathOf(chain: Slot[]): string {
@@ -157,6 +166,6 @@ function pathOf(chain: Slot[]): string {
 }
 
 function loopOf(edge: MapEdge, box: Slot): Line {
-  const [x, y] = [box.x + BOX_WIDTH / 2, box.y - BOX_HEIGHT / 2];
+  const [x, y] = [box.x + BOX_WIDTH / 2, box.y - box.boxHeight / 2];
   return { edge, reversed: false, path: `M${x - 16} ${y} c0 -24 32 -24 32 0`, label: { x: x + 44, y: y - 4 } };
 }

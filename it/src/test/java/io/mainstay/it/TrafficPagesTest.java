@@ -3,6 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
@@ -65,7 +66,13 @@ class TrafficPagesTest {
     private void screenshot(String name) throws IOException {
         Path directory = Files.createDirectories(Path.of("target", "screenshots"));
         for (String theme : List.of("dark", "light")) {
-            browser.script("document.documentElement.dataset.theme = arguments[0]", theme);
+            browser.script(
+                    "const select = document.querySelector('.theme select'); select.value = arguments[0]; select.dispatchEvent(new Event('change'))",
+                    theme);
+            Conditions.await(
+                    "the theme",
+                    ShopTraffic.TIMEOUT,
+                    () -> !browser.texts("[data-theme=" + theme + "]").isEmpty());
             browser.saveScreenshot(directory.resolve(name + "-" + theme + ".png"));
         }
     }

@@ -54,6 +54,7 @@ class AdminApiResponsesTest {
             Set.of(
                     "/registry/subscribers",
                     "/transaction-differences",
+                    "/traffic/connections",
                     "/messaging/connections",
                     "/messaging/channels",
                     "/messaging/consumers");
@@ -142,6 +143,7 @@ class AdminApiResponsesTest {
         change("POST", "/coordination/counters/" + name, "{}");
         change("POST", "/coordination/filters/" + name, "{'add':['k'],'expected':10}");
         change("PUT", "/coordination/caches/" + name + "/k", "{'value':'v'}");
+        change("PUT", "/coordination/caches/a1/" + name, "{'value':'v'}");
     }
 
     private static HttpResponse<String> send(String method, String path, String body)
@@ -225,7 +227,9 @@ class AdminApiResponsesTest {
                                 .toString())
                 .contains("parameters/Page\"", "parameters/PageSize\"", "parameters/Sort\"");
         String path =
-                template.replace("{service}", "a1").replace("{revision}", "" + rollbackRevision);
+                template.replace("{service}", "a1")
+                        .replace("{cache}", "a1")
+                        .replace("{revision}", "" + rollbackRevision);
         JsonNode whole = get(path);
         List<String> all = items(whole);
         assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");

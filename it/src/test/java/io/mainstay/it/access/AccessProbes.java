@@ -221,6 +221,9 @@ final class AccessProbes {
                         "PUT",
                         "/coordination/caches/prices/tea?namespace=team-a",
                         "{'value':'3'}"),
+                admin("list the keys of a cache", "GET", "/coordination/caches/prices", ""),
+                admin("list the connections of all protocols", "GET", "/traffic/connections", ""),
+                admin("read the service map", "GET", "/traffic/map", ""),
                 admin("list transactions", "GET", "/transactions", ""),
                 admin(
                         "change a job",

@@ -122,7 +122,7 @@ class SeataWireTest {
         assertThat(traffic("map?name=checkout"))
                 .contains("\"from\":\"client:checkout\",\"to\":\"client:warehouse\"");
         assertThat(traffic("connections?name=warehouse")).contains("\"requests\":2,\"errors\":0");
-        assertThat(traffic("connections?name=mistaken")).contains("\"requests\":2,\"errors\":1");
+        assertThat(traffic("connections?search=MISTAKEN")).contains("\"requests\":2,\"errors\":1");
     }
 
     private static String traffic(String path) throws Exception {

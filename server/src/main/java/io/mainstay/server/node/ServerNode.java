@@ -286,7 +286,9 @@ public final class ServerNode implements StartedNode {
         services.register(NodeBackup.class, backupWriter);
         services.register(Vertx.class, vertx);
         ClusterTrafficCollector.start(
-                services, config.nodeId(), new TrafficMonitor(core.platform().clock(), metrics));
+                services,
+                core.cluster().name(),
+                new TrafficMonitor(core.platform().clock(), metrics));
         registerOutboundServices(config, core, vertx);
         heads.start(
                 config.modules().heads(),

@@ -2727,9 +2727,10 @@ paths:
     get:
       tags: [traffic]
       operationId: clientConnections
-      summary: Lists the connections of all protocols and nodes. The nodes apply `protocol` and `name`, so `total` counts the matches. Requires the VIEWER role.
+      summary: Lists the connections of all protocols and nodes. Requires the VIEWER role.
       parameters:
         - { name: protocol, in: query, description: "Only this protocol, such as kafka.", schema: { type: string } }
+        - { name: search, in: query, description: "Like `name`, but applied by each node before the limit on its connections. `total` then counts the matches.", schema: { type: string } }
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"

@@ -37,11 +37,11 @@ record TrafficCalls(@Nullable Messaging messaging) {
         respond(request, traffic.protocols(), TrafficCalls::sumByProtocol);
     }
 
-    /// The nodes search themselves, so that a search also finds the connections beyond their limit.
+    /// Unlike `name`, `search` is applied by the nodes, so it also finds connections beyond their limit.
     void connections(AdminRequest request, ClusterTraffic traffic) throws BadRequestException {
         respond(
                 request,
-                traffic.connections(request.query("protocol", ""), request.query("name", "")),
+                traffic.connections(request.query("protocol", ""), request.query("search", "")),
                 this::visibleConnections);
     }
 
