@@ -43,7 +43,7 @@ export function Diagram({ graph, focus, onFocus }: Props) {
             <foreignObject key={box.id} x={slot.x} y={slot.y - slot.boxHeight / 2} width={BOX_WIDTH} height={slot.boxHeight}>
               <button
                 type="button"
-                class={box.members.length > 1 ? "vertex stack" : "vertex"}
+                class={box.members.length > 1 ? "vertex several" : "vertex"}
                 data-kind={box.kind}
                 aria-label={`${KIND_NAMES[box.kind]} ${plainText(nameOf(box))}`}
                 aria-pressed={box.id === focus}

@@ -226,7 +226,7 @@ class TrafficPagesTest {
         shop.placeOrders(100);
         open("map");
         browser.awaitText(".title p", "1,010 edges");
-        assertThat(browser.texts(".vertex.stack strong")).hasSize(4).containsOnly("250 topics");
+        assertThat(browser.texts(".vertex.several strong")).hasSize(4).containsOnly("250 topics");
         screenshot("map-1000");
         open("map?find=table997");
         browser.awaitText(".title p", "1 edge");
