@@ -189,7 +189,7 @@ class PlantedBugsTest {
         PREFIX_DELETED_BEYOND_SNAPSHOT(
                 10, PlantedBugsTest::restarts, PlantedBugs::prefixDeletedBeyondSnapshot),
         FORWARDED_ACCEPTED_IN_ANY_TERM(
-                30, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedInAnyTerm),
+                100, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedInAnyTerm),
         FORWARDED_ACCEPTED_TWICE(
                 10, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedTwice),
         RESENT_TOO_EARLY(10, PlantedBugsTest::forwarding, PlantedBugs::resentTooEarly),
