@@ -67,7 +67,7 @@ final class ProduceRecordsCommand extends AdminCommand {
             names = "--format",
             paramLabel = "INPUT",
             description =
-                    "lines: a record per non-empty line (default). raw: a record per file, byte for byte. json: the output of 'consume -o json', with keys, headers, partitions and timestamps.")
+                    "lines: a record per non-blank line (default). raw: a record per file, byte for byte. json: the output of 'consume -o json', with keys, headers, partitions and timestamps.")
     private RecordInputReader.Format input = RecordInputReader.Format.LINES;
 
     @Option(

@@ -134,7 +134,7 @@ record RecordInputReader(Format format, @Nullable String keySeparator, Charset c
             number++;
             // Files that were concatenated have a byte order mark in the middle.
             String text = line.startsWith("\uFEFF") ? line.substring(1) : line;
-            if (!text.isEmpty()) {
+            if (!text.isBlank()) {
                 each.accept(fromLine(name + ", line " + number, text));
             }
         }

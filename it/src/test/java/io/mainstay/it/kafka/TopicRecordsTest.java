@@ -127,8 +127,10 @@ class TopicRecordsTest {
         Path file =
                 Files.writeString(
                         directory.resolve("compacted"),
-                        "a:first\n" + "b:old\n".repeat(5_000) + "b:new\nc:last");
+                        "a:first\n" + "b:old\n".repeat(5_000) + "b:new");
         ok("produce compacted --key-separator : --file " + file);
+        // The newest batch is never compacted.
+        ok("produce compacted last --key c");
         Conditions.await(
                 "the compaction",
                 Duration.ofMinutes(1),
@@ -292,7 +294,7 @@ class TopicRecordsTest {
         Path file =
                 Files.writeString(
                         directory.resolve(charset),
-                        "\uFEFFa:é:1\r\n\r\nb: 2\rc:",
+                        "\uFEFFa:é:1\r\n\r\n  \r\nb: 2\rc:",
                         Charset.forName(charset));
         ok("produce " + charset + " --key-separator : --file " + file);
         assertThat(scan(charset, "key", Map.of())).containsExactly("a", "b", "c");
