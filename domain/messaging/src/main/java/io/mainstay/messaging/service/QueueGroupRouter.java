@@ -181,8 +181,8 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
         if (hostedGroup == null) {
             return true;
         }
-        GroupStatus status = hostedGroup.group().status();
-        return status.role().hasLeader() && status.leader() != nodes.self();
+        RaftGroup.Role role = hostedGroup.group().status().role();
+        return role.hasLeader() && role != RaftGroup.Role.LEADER;
     }
 
     /// Returns the listener that reports a group's leadership changes to its dispatcher and to the
