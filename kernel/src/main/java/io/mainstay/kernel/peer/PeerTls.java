@@ -9,6 +9,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -20,11 +22,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// their node.
 final class PeerTls {
 
+    private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
     private static final String PROTOCOL = "TLSv1.3";
 
-    /// BoringSSL needs a third less CPU time for large frames, and no warm-up.
-    private static final SslProvider PROVIDER =
-            OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    private static final SslProvider PROVIDER = selectProvider();
 
     private final SslContext serverContext;
     private final SslContext clientContext;
@@ -51,6 +52,17 @@ final class PeerTls {
         } catch (SSLException | IllegalArgumentException e) {
             throw new IOException("Cannot use this node's peer certificate: " + e, e);
         }
+    }
+
+    /// Prefers BoringSSL, which needs a third less CPU time for large frames, and no warm-up.
+    private static SslProvider selectProvider() {
+        if (OpenSsl.isAvailable()) {
+            return SslProvider.OPENSSL;
+        }
+        LOG.info(
+                "Links between nodes use the JDK's TLS, because BoringSSL is not available: {}",
+                OpenSsl.unavailabilityCause().getMessage());
+        return SslProvider.JDK;
     }
 
     SslHandler serverHandler(Channel channel, PeerLimits limits) {
