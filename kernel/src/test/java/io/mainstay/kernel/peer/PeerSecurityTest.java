@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,8 +139,12 @@ class PeerSecurityTest {
         int counted = frames.get();
         try (Socket plain = new Socket(ofOne.getAddress(), ofOne.getPort())) {
             RawPeer raw = new RawPeer(plain);
-            raw.send(new PeerHello(PeerLane.RAFT, 2, 1, CLUSTER).encode());
-            raw.send(io.netty.buffer.Unpooled.wrappedBuffer(new byte[100]));
+            try {
+                raw.send(new PeerHello(PeerLane.RAFT, 2, 1, CLUSTER).encode());
+                raw.send(io.netty.buffer.Unpooled.wrappedBuffer(new byte[100]));
+            } catch (SocketException closed) {
+                // The node closes the connection at the first bytes that are not TLS.
+            }
             raw.awaitClose();
         }
         assertThat(frames).hasValueLessThanOrEqualTo(counted + 3);
