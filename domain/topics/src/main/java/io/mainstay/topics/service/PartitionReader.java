@@ -56,7 +56,7 @@ final class PartitionReader {
             Consumer<Exception> failed,
             Consumer<ReadOutcome> done,
             DiskRead diskRead) {
-        Runnable read = () -> done.accept(readWithRetry(group, view, failed, diskRead));
+        Runnable read = () -> done.accept(readWithRetry(group, view, offset, failed, diskRead));
         PayloadTier tier = group.machine().tier();
         workers.get(group.group().id() % workers.size())
                 .submit(
@@ -165,11 +165,12 @@ final class PartitionReader {
     }
 
     /// A read may fail without corruption, because its records were removed meanwhile. After a
-    /// truncation the offset is out of range; after a compaction the read is retried on the
-    /// rewritten records.
+    /// truncation beyond the offset it is out of range, which makes the consumer reset its position.
+    /// After any other truncation or a compaction the read is retried.
     private static ReadOutcome readWithRetry(
             PartitionRaftGroup group,
             PartitionView view,
+            long offset,
             Consumer<Exception> failed,
             DiskRead diskRead) {
         PartitionView snapshot = view;
@@ -187,10 +188,11 @@ final class PartitionReader {
                 if (e instanceof RemoteReadException) {
                     return new ReadOutcome.Unavailable(String.valueOf(e.getMessage()));
                 }
-                if (current.start() != snapshot.start()) {
+                if (offset < current.start()) {
                     return new OutOfRange(offsetsOf(current, group.leaderEpoch()));
                 }
-                if (current.compaction().end() == snapshot.compaction().end()) {
+                if (current.start() == snapshot.start()
+                        && current.compaction().end() == snapshot.compaction().end()) {
                     failed.accept(e);
                     return new Corrupt(String.valueOf(e.getMessage()));
                 }
