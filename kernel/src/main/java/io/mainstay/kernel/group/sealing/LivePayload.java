@@ -22,33 +22,48 @@ public record LivePayload(long address, int bytes, long storageClass) {
     /// Collects the payloads that start in a range, unordered and with duplicates. Apply thread only.
     public static List<LivePayload> collect(
             long from, long to, StateMachineSet machines, LargeCommands layout) {
-        List<LivePayload> found = new ArrayList<>();
-        LivePayloads.forEachChunk(
-                from,
-                to,
-                machines,
-                layout,
-                new StateMachine.PayloadSink() {
-                    private long current;
+        Collector collector = new Collector(from, to);
+        LivePayloads.forEachChunk(from, to, machines, layout, collector);
+        return collector.found();
+    }
 
-                    @Override
-                    public void setStorageClass(long storageClass) {
-                        current = storageClass;
-                    }
+    /// Drops duplicates whenever its list has doubled, because each queue of a fanout reports the same payloads.
+    static final class Collector implements StateMachine.PayloadSink {
+        private final long from;
+        private final long to;
+        private List<LivePayload> found = new ArrayList<>();
+        private int maxSize = 1 << 17;
+        private long storageClass;
 
-                    @Override
-                    public void accept(long address, int bytes) {
-                        Check.that(
-                                address >= from && address < to && bytes > 0,
-                                "invalid payload of %d bytes at address %d, reported for the range %d to %d",
-                                bytes,
-                                address,
-                                from,
-                                to);
-                        found.add(new LivePayload(address, bytes, current));
-                    }
-                });
-        return found;
+        Collector(long from, long to) {
+            this.from = from;
+            this.to = to;
+        }
+
+        @Override
+        public void setStorageClass(long next) {
+            storageClass = next;
+        }
+
+        @Override
+        public void accept(long address, int bytes) {
+            Check.that(
+                    address >= from && address < to && bytes > 0,
+                    "invalid payload of %d bytes at address %d, reported for the range %d to %d",
+                    bytes,
+                    address,
+                    from,
+                    to);
+            found.add(new LivePayload(address, bytes, storageClass));
+            if (found.size() >= maxSize) {
+                found = sorted(found);
+                maxSize = Math.max(maxSize, 2 * found.size());
+            }
+        }
+
+        List<LivePayload> found() {
+            return found;
+        }
     }
 
     /// Sorts by address. If an address was reported more than once, keeps the longest payload.
