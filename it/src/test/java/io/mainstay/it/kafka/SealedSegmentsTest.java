@@ -23,13 +23,17 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -40,6 +44,7 @@ import java.util.stream.Stream;
 /// Tests a topic whose records have left the journal, on real nodes with Kafka's client.
 class SealedSegmentsTest {
     private static final TopicPartition PARTITION = new TopicPartition("long", 0);
+    private static final TopicPartition COMPACTED = new TopicPartition("compacted", 0);
     private static final String SMALL_JOURNAL = "journal.segment-bytes=16MiB";
     private static final String FAST_SCRUB = "disk.scrub-bytes-per-second=256MiB";
     private static final String FREQUENT_SCRUB = "disk.scrub-interval-seconds=1";
@@ -149,6 +154,104 @@ class SealedSegmentsTest {
             node.kill();
             assertThatThrownBy(() -> node.restart(released)).hasMessageContaining("in format 5");
         }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void compactedLargeRecordsSurviveTransferRepairByABackupAndRecovery() throws Exception {
+        Path third = directory.resolve("n3");
+        Map<String, Integer> latest = new HashMap<>();
+        try (var cluster = TestCluster.processes(directory, 3, SMALL_JOURNAL, "groups.data=1");
+                Admin admin = admin(cluster.node(1))) {
+            cluster.awaitBalanced();
+            NewTopic compacted =
+                    new NewTopic(COMPACTED.topic(), 1, (short) 3)
+                            .configs(
+                                    Map.of(
+                                            "cleanup.policy",
+                                            "compact",
+                                            "segment.ms",
+                                            "100",
+                                            "min.cleanable.dirty.ratio",
+                                            "0.01",
+                                            "max.message.bytes",
+                                            "20000000"));
+            admin.createTopics(List.of(compacted, new NewTopic(PARTITION.topic(), 1, (short) 3)))
+                    .all()
+                    .get();
+            NodeProcess node = cluster.node(3);
+            try (var producer =
+                    KafkaClientsTest.producer(cluster.node(1), "max.request.size", 20_000_000)) {
+                for (int i = 0; i < 18; i++) {
+                    String key = "key" + i % 6;
+                    producer.send(new ProducerRecord<>(COMPACTED.topic(), key, largeText(i))).get();
+                    latest.put(key, i);
+                    if (i == 13) {
+                        node.kill();
+                    }
+                }
+            }
+            produce(cluster.node(1), 0, 800);
+            node.restart();
+            Conditions.await(
+                    "the transfer",
+                    TIMEOUT,
+                    () -> node.process().log().contains("bytes of messages"));
+            cluster.awaitBalanced();
+
+            corrupt(segmentOfPartition(third));
+            assertFailsOnASegment("backup", directory + "/backup", "--server", node.httpUrl());
+            awaitMetric(node, "segments_repairs_total", repairs -> repairs == 1);
+            cluster.nodes().forEach(NodeProcess::kill);
+        }
+        corrupt(segmentOfPartition(third));
+        CliRunner.Result recovered =
+                run(
+                        "cluster",
+                        "recover",
+                        "--data",
+                        directory + "/merged/data",
+                        "--from",
+                        third + "/data",
+                        "--yes");
+        assertThat(recovered.exitCode()).as("%s", recovered).isZero();
+        assertThat(recovered.out()).contains(".sealed");
+        try (EmbeddedNode node =
+                        EmbeddedNode.start(
+                                directory.resolve("merged"), SMALL_JOURNAL, "groups.data=1");
+                var consumer = KafkaClientsTest.consumer(node)) {
+            consumer.assign(List.of(COMPACTED));
+            Conditions.await(
+                    "the latest record of each key",
+                    TIMEOUT,
+                    () -> {
+                        for (var record : consumer.poll(Duration.ofMillis(100))) {
+                            int number = (int) record.offset();
+                            assertThat(record.value().equals(largeText(number))).isTrue();
+                            latest.remove(record.key(), number);
+                        }
+                        return latest.isEmpty();
+                    });
+        }
+    }
+
+    /// Returns 0.1, 4.6 or 9.1 MB.
+    private static String largeText(int number) {
+        return text(number).repeat(1 + number % 3 * 45).replace(' ', '#');
+    }
+
+    private static Path segmentOfPartition(Path home) throws IOException {
+        for (Path segment : segments(home)) {
+            try (InputStream in = Files.newInputStream(segment)) {
+                if (new String(in.readNBytes(200), StandardCharsets.ISO_8859_1)
+                        .contains(" 00000")) {
+                    return segment;
+                }
+            } catch (NoSuchFileException freedMeanwhile) {
+                continue;
+            }
+        }
+        throw new AssertionError("no segment of " + PARTITION);
     }
 
     private static Admin admin(TestNode node) {

@@ -4,6 +4,7 @@ import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.group.segment.SegmentDirectory;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
@@ -18,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
@@ -50,13 +52,20 @@ final class BackupFileCopier {
     /// Stands for the files that belong to the node.
     static final int NO_GROUP = -1;
 
+    /// Throws to abort the copy. Otherwise the segment is copied as it is.
+    interface CorruptSegmentHandler {
+        void onCorrupt(int group, SealedSegment segment, String error) throws IOException;
+    }
+
+    private final CorruptSegmentHandler corruption;
     private final Path directory;
     private final IntPredicate includes;
     private final Set<String> copied = new HashSet<>();
     private final Set<Integer> verifiedGroups = new HashSet<>();
 
     /// @param includes selects the files by their raft group, or by [#NO_GROUP]
-    BackupFileCopier(Path directory, IntPredicate includes) {
+    BackupFileCopier(Path directory, IntPredicate includes, CorruptSegmentHandler corruption) {
+        this.corruption = corruption;
         this.includes = includes;
         this.directory = directory;
     }
@@ -110,13 +119,14 @@ final class BackupFileCopier {
 
     /// Verifies each sealed segment just before its copy, so that the disk reads it once.
     private void copySegments(int group, BackupFrameSink to) throws IOException {
-        for (var file :
-                new SegmentDirectory(RealPlatform.at(directory).disk(), group)
-                        .fileChecks()
-                        .entrySet()) {
-            file.getValue().run();
-            copied.add(file.getKey());
-            copy(file.getKey(), to);
+        SegmentDirectory segments = new SegmentDirectory(RealPlatform.at(directory).disk(), group);
+        for (SealedSegment segment : segments.segments()) {
+            Optional<String> error = segments.findCorruption(segment);
+            if (error.isPresent()) {
+                corruption.onCorrupt(group, segment, error.get());
+            }
+            copied.add(segments.file(segment));
+            copy(segments.file(segment), to);
         }
     }
 

@@ -7,6 +7,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.engine.LogMarker;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.sealing.SegmentMaintenance;
+import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.RecordType;
@@ -27,7 +29,7 @@ final class LocalBackupSource implements BackupSource {
     private final ReplicaExporter exporter;
     private final List<RaftGroup> replicas = new ArrayList<>();
     private final Closeable pin;
-    private final long sealedBytes;
+    private final SegmentMaintenance segments;
 
     /// Ends the deferral of each replica's snapshot installs, by group.
     private final Map<Integer, Runnable> deferrals = new HashMap<>();
@@ -37,7 +39,7 @@ final class LocalBackupSource implements BackupSource {
         this.exporter = exporter;
         SnapshotLoadPolicy.requireLoaded(groups);
         this.pin = groups.pinFiles();
-        this.sealedBytes = groups.segments().bytes();
+        this.segments = groups.segments();
         for (int id : exporter.groups()) {
             RaftGroup replica = groups.find(id);
             if (replica == null) {
@@ -56,7 +58,7 @@ final class LocalBackupSource implements BackupSource {
         return new Size(
                 journal.segmentBytes(),
                 exporter.identity() != null
-                        ? (long) journal.segments() * journal.segmentBytes() + sealedBytes
+                        ? (long) journal.segments() * journal.segmentBytes() + segments.bytes()
                         : replicas.stream().mapToLong(each -> each.size().storedBytes()).sum());
     }
 
@@ -73,7 +75,7 @@ final class LocalBackupSource implements BackupSource {
         long written = journal.end();
         awaitTrue(
                 "a sync of the journal", () -> journal.synced() >= written || journal.hasFailed());
-        exporter.writeTo(frames, copied -> onFilesCopied(copied, ends));
+        exporter.writeTo(frames, copied -> onFilesCopied(copied, ends), this::onCorrupt);
         for (RaftGroup replica : replicas) {
             Long end = ends.get(replica.id());
             if (end != null) {
@@ -82,6 +84,12 @@ final class LocalBackupSource implements BackupSource {
                         BackupRecordHeader.encode(RecordType.TRUNCATE, replica.id(), end, end, 0));
             }
         }
+    }
+
+    /// Starts the repair. Otherwise every backup would fail until the scrub reaches the segment.
+    private void onCorrupt(int group, SealedSegment segment, String error) throws IOException {
+        segments.stores().open(group).scrub(segment, 0, Long.MAX_VALUE);
+        throw new IOException(error + ". Retry once 'mainstay status' no longer reports it");
     }
 
     private void onFilesCopied(IntPredicate copied, Map<Integer, Long> ends) throws IOException {

@@ -6,6 +6,7 @@ import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.server.backup.BackupFileCopier.CorruptSegmentHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
@@ -32,19 +34,22 @@ public record ReplicaExporter(
         void onFilesCopied(IntPredicate groups) throws IOException;
     }
 
-    public void writeTo(BackupFrameSink frames) throws IOException {
-        writeTo(frames, _ -> {});
+    /// Exports a stopped node's replicas, which may be the last ones. A corrupt sealed segment is
+    /// therefore copied as it is, and its error goes to `warnings`.
+    public void writeTo(BackupFrameSink frames, Consumer<String> warnings) throws IOException {
+        writeTo(frames, _ -> {}, (_, _, error) -> warnings.accept(error));
     }
 
-    void writeTo(BackupFrameSink frames, Listener listener) throws IOException {
+    void writeTo(BackupFrameSink frames, Listener listener, CorruptSegmentHandler corruption)
+            throws IOException {
         if (identity != null) {
             BackupFileCopier.writeChunk(frames, NodeIdentity.FILE, 0, identity.encode());
         }
         // The node cannot serve while these groups lag, so they never defer a snapshot, and go
         // first.
         IntPredicate isShared = id -> GroupKind.META.has(id) || GroupKind.SERVICES.has(id);
-        long sharedEnd = copyFiles(isShared, frames, listener);
-        long end = copyFiles(isShared.negate(), frames, listener);
+        long sharedEnd = copyFiles(isShared, frames, listener, corruption);
+        long end = copyFiles(isShared.negate(), frames, listener, corruption);
         try {
             journal.replay(
                     end, new RecordCopier(frames, id -> isShared.test(id) ? sharedEnd : end));
@@ -54,9 +59,14 @@ public record ReplicaExporter(
     }
 
     /// Returns the journal position up to which the groups' records match the copied files.
-    private long copyFiles(IntPredicate selected, BackupFrameSink frames, Listener listener)
+    private long copyFiles(
+            IntPredicate selected,
+            BackupFrameSink frames,
+            Listener listener,
+            CorruptSegmentHandler corruption)
             throws IOException {
-        BackupFileCopier files = new BackupFileCopier(directory, selected.and(this::includes));
+        BackupFileCopier files =
+                new BackupFileCopier(directory, selected.and(this::includes), corruption);
         long end;
         do {
             files.copyNewFiles(frames);

@@ -106,7 +106,8 @@ public final class RecoverCommand implements Callable<Integer> {
             RestoreVerifier.Contents contents =
                     from.isEmpty()
                             ? ClusterRecovery.run(config)
-                            : ClusterRecovery.merge(config, plan);
+                            : ClusterRecovery.merge(
+                                    config, plan, error -> print("Warning: " + error));
             Set<Integer> missing = new TreeSet<>(lost);
             plan.survivors()
                     .getFirst()

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Forms a new single-node cluster from stopped nodes, after the permanent loss of a majority.
 public final class ClusterRecovery {
@@ -81,8 +82,10 @@ public final class ClusterRecovery {
 
     /// Like [#run], but creates the node's data directory from the replicas of all survivors, as if
     /// they were a backup.
-    public static RestoreVerifier.Contents merge(NodeConfig config, RecoveryPlan plan)
-            throws IOException {
+    ///
+    /// @param warnings receives the error of each corrupt sealed segment, which is copied as it is
+    public static RestoreVerifier.Contents merge(
+            NodeConfig config, RecoveryPlan plan, Consumer<String> warnings) throws IOException {
         int segmentBytes =
                 plan.survivors().stream()
                         .mapToInt(each -> each.journal().segmentBytes())
@@ -91,12 +94,16 @@ public final class ClusterRecovery {
         BackupHeader header =
                 new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false, "", Map.of());
         BackupRestorer.restoreInto(
-                config.dataDir(), header, frames -> export(config, plan, frames), "The recovery");
+                config.dataDir(),
+                header,
+                frames -> export(config, plan, frames, warnings),
+                "The recovery");
         ClusterDirectory.detachFromCluster(RealPlatform.at(config.dataDir()).disk());
         return RestoreVerifier.verify(config);
     }
 
-    private static void export(NodeConfig config, RecoveryPlan plan, BackupFrameSink frames)
+    private static void export(
+            NodeConfig config, RecoveryPlan plan, BackupFrameSink frames, Consumer<String> warnings)
             throws IOException {
         Survivor first = plan.survivors().getFirst();
         NodeIdentity identity =
@@ -115,7 +122,7 @@ public final class ClusterRecovery {
                                 journal,
                                 plan.groupsFrom(survivor),
                                 survivor.equals(first) ? identity : null)
-                        .writeTo(frames);
+                        .writeTo(frames, warnings);
             }
         }
     }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /// The files of one replica's sealed segments: `segments/<group>/manifest`, and `<number>.sealed`
@@ -36,7 +37,8 @@ public record SegmentDirectory(Disk disk, int group) {
         return path() + "/" + name;
     }
 
-    String file(SealedSegment segment) {
+    /// Returns a segment's path in the data directory.
+    public String file(SealedSegment segment) {
         return path(segment.number() + SEALED);
     }
 
@@ -141,44 +143,30 @@ public record SegmentDirectory(Disk disk, int group) {
         }
     }
 
-    /// Returns the check of each file that the replica needs, by its path in the data directory.
+    /// Returns the segments that the stored manifest lists.
     ///
-    /// @throws IOException if the manifest is corrupt
-    public Map<String, FileCheck> fileChecks() throws IOException {
-        Map<String, FileCheck> checks = new LinkedHashMap<>();
-        for (SealedSegment segment :
-                Objects.requireNonNullElse(readManifest(), SegmentManifest.EMPTY).segments()) {
-            checks.put(
-                    file(segment),
-                    () -> {
-                        try {
-                            verify(segment, 0, Long.MAX_VALUE);
-                        } catch (IOException e) {
-                            throw new IOException(describeCorruption(segment, e), e);
-                        }
-                    });
-        }
-        return checks;
+    /// @throws IOException if it is corrupt
+    public List<SealedSegment> segments() throws IOException {
+        return Objects.requireNonNullElse(readManifest(), SegmentManifest.EMPTY).segments();
     }
 
-    /// Reads a whole file, and throws if it is corrupt or missing.
-    public interface FileCheck {
-        void run() throws IOException;
+    /// Reads a whole segment, and returns the error if it is corrupt or missing.
+    public Optional<String> findCorruption(SealedSegment segment) {
+        try {
+            verify(segment, 0, Long.MAX_VALUE);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(describeCorruption(segment, e));
+        }
     }
 
     /// Reads every segment without changing anything, and returns the error of each corrupt file.
     public Map<String, String> verify() {
         Map<String, String> errors = new LinkedHashMap<>();
         try {
-            fileChecks()
-                    .forEach(
-                            (file, check) -> {
-                                try {
-                                    check.run();
-                                } catch (IOException e) {
-                                    errors.put(file, String.valueOf(e.getMessage()));
-                                }
-                            });
+            for (SealedSegment segment : segments()) {
+                findCorruption(segment).ifPresent(error -> errors.put(file(segment), error));
+            }
         } catch (IOException e) {
             errors.put(path(MANIFEST), String.valueOf(e.getMessage()));
         }
