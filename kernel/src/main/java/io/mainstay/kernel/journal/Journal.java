@@ -125,6 +125,10 @@ public interface Journal extends AutoCloseable {
     /// may use the reserve.
     boolean isFull();
 
+    /// Updates [#isFull]. The journal notices a full disk only when it syncs, so call this before
+    /// writing much to other files. Any thread.
+    void checkFreeSpace();
+
     JournalStats stats();
 
     /// Returns the durations of the syncs in this process.

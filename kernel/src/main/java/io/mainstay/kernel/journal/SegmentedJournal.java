@@ -521,6 +521,11 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public void checkFreeSpace() {
+        spares.checkFreeSpace();
+    }
+
+    @Override
     public boolean isFull() {
         return spares.isFull();
     }

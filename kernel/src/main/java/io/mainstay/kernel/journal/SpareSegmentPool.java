@@ -119,7 +119,15 @@ final class SpareSegmentPool {
     /// soon as space is freed.
     boolean isFull() {
         if (full) {
-            try {
+            checkFreeSpace();
+        }
+        return full;
+    }
+
+    /// Compares free space with the watermark, after deleting the surplus files if it is low.
+    void checkFreeSpace() {
+        try {
+            if (full || isBelowWatermark()) {
                 synchronized (stepLock) {
                     boolean more;
                     do {
@@ -127,11 +135,10 @@ final class SpareSegmentPool {
                     } while (more);
                 }
                 full = isBelowWatermark();
-            } catch (IOException e) {
-                LOG.warn("Cannot determine the free disk space for the journal", e);
             }
+        } catch (IOException e) {
+            LOG.warn("Cannot determine the free disk space for the journal", e);
         }
-        return full;
     }
 
     private boolean isBelowWatermark() throws IOException {

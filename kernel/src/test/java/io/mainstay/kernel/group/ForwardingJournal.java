@@ -114,6 +114,11 @@ class ForwardingJournal implements Journal {
     }
 
     @Override
+    public void checkFreeSpace() {
+        journal.checkFreeSpace();
+    }
+
+    @Override
     public boolean isFull() {
         return journal.isFull();
     }

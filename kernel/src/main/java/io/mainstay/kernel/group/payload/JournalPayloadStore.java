@@ -239,9 +239,17 @@ public final class JournalPayloadStore implements PayloadStore {
         return snapshotBytes;
     }
 
-    /// Whether the snapshot covers addresses that are not sealed. Any thread.
+    /// Returns the size of the blocks of relocated and received payloads. Any thread.
+    public long blockBytes() {
+        return byStart.values().stream()
+                .mapToLong(span -> span instanceof PayloadBlock block ? block.dataBytes() : 0)
+                .sum();
+    }
+
+    /// Whether the snapshot covers addresses that are not sealed, or whose records are not released: a
+    /// job from before a rebuild commits its segment without notifying this store. Any thread.
     public boolean hasSealablePayloads() {
-        return segments.sealedEnd() < snapshotBytes;
+        return reader.sealedBelow() < snapshotBytes;
     }
 
     /// Returns the lowest address at or above the given one that is in a journal record, or

@@ -67,6 +67,10 @@ final class PayloadReader {
         }
     }
 
+    long sealedBelow() {
+        return sealedBelow;
+    }
+
     /// Call before the records below that address leave the index.
     void setSealedBelow(long address) {
         sealedBelow = address;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /// Compacts the journal, so that long-lived payloads do not keep old segments from being deleted.
 /// It rewrites the live payloads of the oldest records at the journal's end, and releases those
-/// records. Used only until the cluster's format level allows sealed segments.
+/// records. Used only until the node starts to write sealed segments.
 ///
 /// ```
 /// IDLE       apply thread: if the journal is too long, find the oldest records' live payloads

@@ -50,6 +50,7 @@ final class SegmentCopy {
     /// A copy frees space only afterwards. It may use the reserve below the disk watermark, except
     /// for the journal's next segment.
     private void requireSpace() throws IOException {
+        steps.journal.checkFreeSpace();
         if (!payloads.isEmpty() && steps.journal.isFull()) {
             long needed = LivePayload.storedBytes(payloads) + steps.journal.stats().segmentBytes();
             if (steps.platform.disk().usableBytes() < needed) {

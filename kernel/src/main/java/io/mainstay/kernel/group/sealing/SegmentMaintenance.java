@@ -40,6 +40,7 @@ public final class SegmentMaintenance {
     private final SegmentStores stores;
     private final Supplier<List<SealingSource>> sources;
     private final SegmentScrubber scrubber;
+    private final ConversionGuard conversion;
     private final List<Lane> lanes;
     private final LongAdder sealedBytes = new LongAdder();
     private final LongAdder rewrittenBytes = new LongAdder();
@@ -63,6 +64,7 @@ public final class SegmentMaintenance {
         this.stores = stores;
         this.sources = sources;
         this.scrubber = new SegmentScrubber(steps, stores);
+        this.conversion = new ConversionGuard(steps, stores);
         this.lanes =
                 List.of(
                         new Lane(this::startSealing),
@@ -96,7 +98,9 @@ public final class SegmentMaintenance {
 
     private synchronized void refreshReplicas() {
         Map<SealingSource, Replica> current = new LinkedHashMap<>();
-        for (SealingSource source : sources.get()) {
+        List<SealingSource> hosted = sources.get();
+        conversion.poll(hosted);
+        for (SealingSource source : hosted) {
             if (source.payloads().segments().isEnabled()
                     && !source.owner().isFenced()
                     && !source.owner().isStopping()) {
@@ -190,11 +194,14 @@ public final class SegmentMaintenance {
                 stores.all().stream()
                         .flatMap(store -> store.corruptSegments().values().stream())
                         .toList(),
-                replicas.values().stream()
-                        .map(Replica::sealer)
-                        .filter(SegmentSealer::isNeeded)
-                        .flatMap(sealer -> Stream.ofNullable(sealer.backoff.persistentError()))
-                        .toList());
+                Stream.concat(Stream.ofNullable(conversion.error()), sealingErrors()).toList());
+    }
+
+    private Stream<String> sealingErrors() {
+        return replicas.values().stream()
+                .map(Replica::sealer)
+                .filter(SegmentSealer::isNeeded)
+                .flatMap(sealer -> Stream.ofNullable(sealer.backoff.persistentError()));
     }
 
     private interface JobSource {

@@ -69,6 +69,10 @@ public final class SegmentStore {
         return hasManifest || node.isEnabled();
     }
 
+    boolean hasManifest() {
+        return hasManifest;
+    }
+
     public SegmentManifest manifest() {
         return manifest;
     }

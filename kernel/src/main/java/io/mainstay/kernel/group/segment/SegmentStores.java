@@ -24,6 +24,7 @@ public final class SegmentStores {
     private final FormatMarker marker;
     private final Map<Integer, SegmentStore> byGroup = new ConcurrentSkipListMap<>();
     private volatile BooleanSupplier enabled = () -> false;
+    private volatile boolean deferred;
     private volatile boolean pinned;
 
     public SegmentStores(Disk disk, FormatMarker marker) {
@@ -36,8 +37,23 @@ public final class SegmentStores {
         enabled = condition;
     }
 
-    boolean isEnabled() {
+    /// Whether the condition of [#enableWhen] holds.
+    public boolean isAllowed() {
         return enabled.getAsBoolean();
+    }
+
+    /// Keeps replicas from starting to seal although that is allowed.
+    public void setDeferred(boolean isDeferred) {
+        deferred = isDeferred;
+    }
+
+    boolean isEnabled() {
+        return !deferred && isAllowed();
+    }
+
+    /// Whether any replica has started to seal.
+    public boolean hasManifests() {
+        return all().stream().anyMatch(SegmentStore::hasManifest);
     }
 
     void markFormat() throws IOException {

@@ -283,7 +283,12 @@ public final class SnapshotFetcher {
                     }
                     adaptSpan(from, to, response.getLong(response.position()));
                     receivedBytes += response.remaining() - Long.BYTES;
-                    runOffDriver(() -> receiver.onResponse(from, response, to), () -> {});
+                    runOffDriver(
+                            () -> {
+                                receiver.onResponse(from, response, to);
+                                group.journal().checkFreeSpace();
+                            },
+                            () -> {});
                 });
     }
 

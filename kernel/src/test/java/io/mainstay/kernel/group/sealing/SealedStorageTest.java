@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.PayloadMachine;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.SteppedNode;
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.segment.SegmentBatch;
 import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.journal.Journal;
@@ -23,6 +24,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -199,6 +201,81 @@ class SealedStorageTest {
         assertThat(unreadable()).isZero();
         before.write(disk);
         assertThat(NodeIdentity.read(disk).format()).isEqualTo(5);
+    }
+
+    @Test
+    void conversionWaitsUntilItCannotFillTheDisk() throws IOException {
+        node.sealing = false;
+        fill(400);
+        // Relocation moves the lowest addresses, which are sealed first, to the journal's end.
+        while (node.groups.relocatedBytes() < 2 << 20) {
+            put(GROUP, QUEUE, 0, 30_000);
+            put(GROUP, DAILY, node.journal.end(), 10);
+            step(Duration.ofMillis(100));
+        }
+        node.kill();
+        node.advance(Duration.ofSeconds(2));
+        node.kill();
+        disk.setUsedByOthers(disk.usableBytes() - (3 << 19));
+        node.sealing = true;
+        node.kill();
+        node.advance(Duration.ofSeconds(20));
+        assertThat(node.journal.isFull()).isFalse();
+        assertThat(stats().sealingErrors()).hasSize(1);
+        assertThat(stats().files()).isZero();
+
+        disk.setUsedByOthers(0);
+        node.advance(Duration.ofSeconds(60));
+        assertThat(stats().sealingErrors()).isEmpty();
+        assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void backlogThatWasNeverRelocatedIsConvertedInLittleSpace() throws IOException {
+        node.sealing = false;
+        fill(600);
+        disk.setUsedByOthers(disk.usableBytes() - (2 << 20));
+        node.sealing = true;
+        node.kill();
+        node.advance(Duration.ofSeconds(30));
+        assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void sealingOnAnIdleNodeNoticesAFullDiskAndLeavesRoomForTheJournal() throws IOException {
+        node.sealing = false;
+        fill(100);
+        disk.setUsedByOthers(disk.usableBytes() - SEGMENT_BYTES * 3 / 2);
+        node.sealing = true;
+        node.advance(Duration.ofSeconds(1));
+        assertThat(node.journal.isFull()).isTrue();
+        assertThat(disk.usableBytes()).isGreaterThanOrEqualTo(SEGMENT_BYTES);
+    }
+
+    /// A job that began before a rebuild commits its segment, but cannot notify the new replica.
+    @Test
+    void journalIsReleasedIfAnEarlierJobHasSealedItsPayloads() throws IOException {
+        node.sealing = false;
+        fill(100);
+        JournalPayloadStore payloads = node.groups.engine(GROUP).group().currentPayloads();
+        List<Long> addresses = new ArrayList<>();
+        long end = payloads.snapshotBytes();
+        node.payloadMachines
+                .get(GROUP)
+                .forEachPayload(0, end, (address, _) -> addresses.add(address));
+        try (SegmentBatch batch = payloads.segments().newBatch()) {
+            for (long address : addresses.stream().sorted().toList()) {
+                batch.add(0, address, payloads.read(address, 8_000));
+            }
+            batch.finish();
+            payloads.segments().append(batch, 0, end);
+        }
+        node.sealing = true;
+        node.advance(Duration.ofSeconds(10));
+        assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
+        assertThat(unreadable()).isZero();
     }
 
     @Test
