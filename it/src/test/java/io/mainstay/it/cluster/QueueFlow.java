@@ -182,11 +182,9 @@ final class QueueFlow {
         awaitMessage(sent);
     }
 
-    /// Holds as long as no node has failed. A half message is a branch call, which any new leader repeats.
+    /// Holds as long as no node has failed.
     void assertNoDuplicates() {
-        if (route != Route.HALF_MESSAGE) {
-            assertThat(duplicates).as("duplicates in " + name).hasValue(0);
-        }
+        assertThat(duplicates).as("duplicates in " + name).hasValue(0);
     }
 
     /// Like [#publish], and waits until the messages have arrived.

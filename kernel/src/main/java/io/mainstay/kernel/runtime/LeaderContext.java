@@ -1,6 +1,10 @@
 package io.mainstay.kernel.runtime;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// One term in which this node leads a raft group. Thread-safe.
 ///
@@ -15,6 +19,7 @@ public final class LeaderContext<M, R> {
     private final int term;
     private final ServiceTimers timers;
     private final Scope scope;
+    private volatile @Nullable Supplier<CompletableFuture<?>> preparation;
 
     LeaderContext(Replica<M, R> replica, int term, ServiceTimers timers, Scope scope) {
         this.replica = replica;
@@ -34,5 +39,31 @@ public final class LeaderContext<M, R> {
     /// Runs a short task periodically until the term ends; see [ServiceRuntime#every].
     public void every(Duration period, Runnable task) {
         scope.add(timers.every(period, task));
+    }
+
+    /// Sets the work that runs on the apply thread before a planned transfer of the leadership; see
+    /// [io.mainstay.kernel.group.RaftGroup.LeadershipListener#prepareTransfer].
+    public void beforeTransfer(Supplier<CompletableFuture<?>> work) {
+        preparation = work;
+    }
+
+    CompletableFuture<?> prepareTransfer() {
+        Supplier<CompletableFuture<?>> work = preparation;
+        if (work == null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> prepared = new CompletableFuture<>();
+        Runnable done = () -> prepared.complete(true);
+        replica.group()
+                .execute(
+                        () -> {
+                            var _ = work.get().thenRun(done);
+                        },
+                        done);
+        return prepared;
+    }
+
+    Scope scope() {
+        return scope;
     }
 }

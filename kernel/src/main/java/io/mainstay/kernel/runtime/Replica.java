@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -131,7 +132,8 @@ public final class Replica<M, R> {
 
     private final class TermListener implements RaftGroup.LeadershipListener {
         private final Function<LeaderContext<M, R>, AutoCloseable> start;
-        private final AtomicReference<@Nullable Scope> current = new AtomicReference<>();
+        private final AtomicReference<@Nullable LeaderContext<M, R>> current =
+                new AtomicReference<>();
 
         TermListener(Function<LeaderContext<M, R>, AutoCloseable> start) {
             this.start = start;
@@ -140,11 +142,10 @@ public final class Replica<M, R> {
         @Override
         public void onLeadershipGained(int term) {
             endTerm();
-            Scope termScope = new Scope();
-            current.set(termScope);
+            var leader = new LeaderContext<>(Replica.this, term, timers, new Scope());
+            current.set(leader);
             if (!scope.isClosed()) {
-                termScope.add(
-                        start.apply(new LeaderContext<>(Replica.this, term, timers, termScope)));
+                leader.scope().add(start.apply(leader));
             }
         }
 
@@ -153,10 +154,18 @@ public final class Replica<M, R> {
             endTerm();
         }
 
+        @Override
+        public CompletableFuture<?> prepareTransfer() {
+            LeaderContext<M, R> leader = current.get();
+            return leader == null
+                    ? CompletableFuture.completedFuture(true)
+                    : leader.prepareTransfer();
+        }
+
         void endTerm() {
-            Scope ended = current.getAndSet(null);
+            LeaderContext<M, R> ended = current.getAndSet(null);
             if (ended != null) {
-                ended.close();
+                ended.scope().close();
             }
         }
     }

@@ -3,8 +3,10 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -25,14 +28,16 @@ import java.util.function.Consumer;
 /// Makes the branch calls of one raft group while this node is its leader, and proposes their
 /// results to the log.
 ///
-/// Invariant: on the leader, each requested call without a result in the log is either in flight,
-/// or its result is being proposed. So no call is lost, and one leader never makes a call twice.
-/// Thread-safe.
+/// Invariant: on the leader, each requested call without a result in the log is paused or in
+/// flight, or its result is being proposed. So no call is lost, and one leader never makes a call
+/// twice. Thread-safe.
 public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(InFlightBranchCalls.class);
 
     private record Key(long number, int leg, int attempt) {}
+
+    private record Pause(List<BranchCall> deferred, CompletableFuture<Boolean> drained) {}
 
     private final BiConsumer<BranchCall, Consumer<CallResult>> caller;
     private final BiConsumer<GlobalTransactionCommand, Consumer<TransactionOutcome>> proposer;
@@ -42,6 +47,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     // The following fields are guarded by this object.
     private final Set<Key> inFlight = new HashSet<>();
     private List<RecordResult> resultsToRetry = new ArrayList<>();
+    private final Set<Key> publishesInFlight = new HashSet<>();
+    private @Nullable Pause pause;
     private boolean isLeader;
     private @Nullable TransactionMachine machine;
 
@@ -93,11 +100,40 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     @Override
     public synchronized void onLeadershipLost(int term) {
         isLeader = false;
+        pause = null;
+    }
+
+    /// Defers the calls that publish a message, until [#resumePublishes] or the end of the term. A
+    /// new leader would publish those in flight again. Other calls may take too long to wait for.
+    ///
+    /// @return completes when the results of all publishes are in the log
+    synchronized CompletableFuture<Boolean> pausePublishes() {
+        if (isLeader && pause == null) {
+            pause = new Pause(new ArrayList<>(), new CompletableFuture<>());
+        }
+        return pause == null || publishesInFlight.isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : pause.drained;
+    }
+
+    synchronized void resumePublishes() {
+        Pause ended = pause;
+        pause = null;
+        if (ended != null) {
+            ended.deferred.forEach(this::dispatch);
+        }
     }
 
     /// Starts a call that the state machine has requested. Apply thread.
     public synchronized void dispatch(BranchCall call) {
-        if (inFlight.add(key(call))) {
+        boolean isPublish =
+                call.op() != BranchOperation.CHECK && QueueAddress.isQueueAddress(call.target());
+        if (isPublish && pause != null) {
+            pause.deferred.add(call);
+        } else if (inFlight.add(key(call))) {
+            if (isPublish) {
+                publishesInFlight.add(key(call));
+            }
             try {
                 caller.accept(call, result -> onResult(call, result));
             } catch (RuntimeException failure) {
@@ -141,7 +177,11 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
                     case TransactionOutcome.Rejected _, TransactionOutcome.Unknown _ -> false;
                 };
         if (isRecorded || !isLeader) {
-            inFlight.remove(new Key(command.number(), command.leg(), command.attempt()));
+            Key key = new Key(command.number(), command.leg(), command.attempt());
+            inFlight.remove(key);
+            if (publishesInFlight.remove(key) && publishesInFlight.isEmpty() && pause != null) {
+                pause.drained.complete(true);
+            }
         } else {
             resultsToRetry.add(command);
         }

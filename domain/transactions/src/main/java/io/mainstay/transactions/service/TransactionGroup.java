@@ -2,6 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup.LeadershipListener;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
@@ -17,7 +18,9 @@ import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -27,10 +30,15 @@ final class TransactionGroup {
 
     private static final Duration TICK = Duration.ofMillis(100);
 
+    /// Covers the preparation of a leader transfer, and one second for the transfer itself.
+    private static final int PAUSE_TICKS =
+            (int) ((LeadershipListener.TRANSFER_WAIT_MS + 1_000) / TICK.toMillis());
+
     private final Replica<TransactionMachine, TransactionOutcome> replica;
     private final TransactionMachine machine;
     private final InFlightBranchCalls calls;
     private final long instanceId;
+    private final AtomicInteger pauseTicksLeft = new AtomicInteger();
 
     TransactionGroup(
             Replica<TransactionMachine, TransactionOutcome> replica,
@@ -98,8 +106,29 @@ final class TransactionGroup {
         replica.onLeader(
                 leader -> {
                     calls.onLeadershipGained(leader.term());
+                    leader.beforeTransfer(this::pausePublishes);
                     return () -> calls.onLeadershipLost(leader.term());
                 });
+    }
+
+    private CompletableFuture<?> pausePublishes() {
+        pauseTicksLeft.set(PAUSE_TICKS);
+        return calls.pausePublishes();
+    }
+
+    /// Ends the pause of a transfer that has failed. A leader that has resigned learns of it only
+    /// after the election, which a read waits for.
+    private void expirePause() {
+        if (pauseTicksLeft.get() > 0 && pauseTicksLeft.decrementAndGet() == 0 && isLeader()) {
+            replica.group()
+                    .awaitReadable(
+                            () -> {
+                                if (pauseTicksLeft.get() == 0) {
+                                    calls.resumePublishes();
+                                }
+                            },
+                            _ -> pauseTicksLeft.compareAndSet(0, 1));
+        }
     }
 
     /// Starts firing due timers, and retrying the results of calls that could not be proposed.
@@ -119,6 +148,7 @@ final class TransactionGroup {
                 () -> {
                     due.tick();
                     calls.tick();
+                    expirePause();
                 });
     }
 
