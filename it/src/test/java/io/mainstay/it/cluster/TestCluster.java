@@ -135,7 +135,7 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
     }
 
     /// Like [#tryCli], for a command that must succeed. Returns its output.
-    String cli(String arguments) {
+    public String cli(String arguments) {
         CliRunner.Result result = tryCli(arguments);
         assertThat(result.exitCode()).as(result.toString()).isZero();
         return result.out();

@@ -21,7 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+import org.apache.kafka.common.errors.ReassignmentInProgressException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -94,6 +97,77 @@ class KafkaPlacementRequestsTest {
             awaitLeaders(admin, "again", 4);
             assertThat(CliJson.list(cluster.status(), "groups")).hasSize(groups);
         }
+    }
+
+    @Test
+    void pinsOutlastARebalanceAndYieldToARemoval(@TempDir Path directory) throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 4, "cluster.max-moves-per-node=16");
+                Admin admin = Admin.create(config(cluster.node(1)))) {
+            create(admin, new NewTopic("assigned", Map.of(0, List.of(4, 2, 1))));
+            create(admin, new NewTopic("one", Map.of(0, List.of(4))));
+            assertThat(produce(cluster.node(1), "assigned", 0)).isZero();
+            assertThat(produce(cluster.node(1), "one", 0)).isZero();
+            cluster.cli("rebalance --seconds 1");
+            awaitLeaders(admin, "assigned", 4);
+            cluster.cli("remove n4 --yes");
+            awaitReplicas(admin, 1, 2, 3);
+            assertThat(produce(cluster.node(1), "assigned", 0)).isOne();
+            assertThat(produce(cluster.node(1), "one", 0)).isOne();
+        }
+    }
+
+    @Test
+    void cancellationRestoresTheReplicas(@TempDir Path directory) throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 4, "cluster.auto-balance=false");
+                Admin admin = Admin.create(config(cluster.node(1)))) {
+            create(admin, new NewTopic("assigned", Map.of(0, List.of(1, 2, 3))));
+            assertThat(produce(cluster.node(1), "assigned", 0)).isZero();
+            assertThatThrownBy(() -> cancel(admin))
+                    .hasCauseInstanceOf(NoReassignmentInProgressException.class);
+
+            reassign(admin, List.of(1, 2, 4));
+            try {
+                cancel(admin);
+            } catch (ExecutionException tooLate) {
+                assertThat(tooLate.getCause())
+                        .isInstanceOfAny(
+                                NoReassignmentInProgressException.class,
+                                ReassignmentInProgressException.class);
+                reassign(admin, List.of(1, 2, 3));
+            }
+            awaitReplicas(admin, 1, 2, 3);
+
+            cluster.stop(4);
+            reassign(admin, List.of(1, 2, 4));
+            assertThat(admin.listPartitionReassignments().reassignments().get().values())
+                    .singleElement()
+                    .satisfies(
+                            move -> {
+                                assertThat(move.addingReplicas()).containsExactly(4);
+                                assertThat(move.removingReplicas()).containsExactly(3);
+                            });
+            cancel(admin);
+            awaitReplicas(admin, 1, 2, 3);
+            assertThat(produce(cluster.node(1), "assigned", 0)).isOne();
+        }
+    }
+
+    private static void cancel(Admin admin) throws Exception {
+        admin.alterPartitionReassignments(
+                        Map.of(new TopicPartition("assigned", 0), Optional.empty()))
+                .all()
+                .get();
+    }
+
+    private static void awaitReplicas(Admin admin, Integer... nodes) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            assertThat(admin.listPartitionReassignments().reassignments().get())
+                                    .isEmpty();
+                            assertThat(replicas(admin, "assigned").getFirst())
+                                    .containsExactlyInAnyOrder(nodes);
+                        });
     }
 
     /// Node 3 has no Kafka listener, and either of the remaining voters may win an election.

@@ -177,7 +177,7 @@ final class ReplicaTracker implements ReplicationStatus {
                 : null;
     }
 
-    private @Nullable GroupState stateOf(TopicView topic, int partition) {
+    @Nullable GroupState stateOf(TopicView topic, int partition) {
         return topic.hasPartition(partition)
                 ? directory.group(topic.raftGroups().get(partition))
                 : null;
@@ -240,23 +240,34 @@ final class ReplicaTracker implements ReplicationStatus {
         if (intent == null) {
             return null;
         }
-        if (!intent.moving()) {
-            List<Integer> adding = pendingNodes(intent);
-            List<Integer> pin = placement.get().constraints().pinOf(intent.id());
-            return adding.isEmpty()
-                    ? null
-                    : new Reassignment(
-                            adding,
-                            intent.replicas().stream()
-                                    .filter(node -> !pin.contains(node))
-                                    .limit(adding.size())
-                                    .toList());
-        }
         GroupState state = stateOf(topic, partition);
-        List<Integer> voters = state == null ? intent.hosts() : state.voters();
-        return new Reassignment(
-                intent.replicas().stream().filter(node -> !voters.contains(node)).toList(),
-                intent.outgoing());
+        return reassignment(
+                intent,
+                state == null ? intent.hosts() : state.voters(),
+                placement.get().constraints().pinOf(intent.id()),
+                pendingNodes(intent));
+    }
+
+    /// Combines the current move with the part of an assignment that has not begun, because one of
+    /// its nodes is down or busy.
+    static @Nullable Reassignment reassignment(
+            DataGroup intent, List<Integer> voters, List<Integer> pin, List<Integer> pending) {
+        if (!intent.moving() && pending.isEmpty()) {
+            return null;
+        }
+        Set<Integer> adding = new LinkedHashSet<>();
+        if (intent.moving()) {
+            intent.replicas().stream().filter(node -> !voters.contains(node)).forEach(adding::add);
+        }
+        List<Integer> waiting =
+                pending.stream().filter(node -> !intent.outgoing().contains(node)).toList();
+        List<Integer> removing = new ArrayList<>(intent.outgoing());
+        intent.replicas().stream()
+                .filter(node -> !pin.contains(node))
+                .limit(waiting.size())
+                .forEach(removing::add);
+        adding.addAll(waiting);
+        return new Reassignment(List.copyOf(adding), removing);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.ReplicationStatus.Quorum;
 import io.mainstay.topics.api.ReplicationStatus.Replica;
@@ -24,6 +25,26 @@ class ReplicaTrackerTest {
                             new Replica(1, true, 101, 0, 0),
                             new Replica(2, true, 100, 5, 5),
                             new Replica(3, true, -1, -1, ReplicationStatus.MAX_LAG_MS + 1)));
+
+    @Test
+    void reassignmentIncludesTheNodesWhoseMoveHasNotBegun() {
+        DataGroup moving =
+                new DataGroup(
+                        1,
+                        3,
+                        DataGroup.State.ACTIVE,
+                        2,
+                        List.of(1, 3, 4),
+                        List.of(4),
+                        List.of(2),
+                        true,
+                        1);
+
+        assertThat(
+                        ReplicaTracker.reassignment(
+                                moving, List.of(1, 2, 3), List.of(1, 4, 5), List.of(5)))
+                .isEqualTo(new ReplicationStatus.Reassignment(List.of(4, 5), List.of(2, 3)));
+    }
 
     @Test
     void laggingAndUnreachableReplicasAreOutOfSync() {
