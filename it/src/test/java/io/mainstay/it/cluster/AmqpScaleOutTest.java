@@ -12,6 +12,8 @@ import io.mainstay.it.cluster.QueueFlow.Route;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -24,6 +26,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -122,9 +125,18 @@ class AmqpScaleOutTest {
 
     @Test
     void plannedMovesUnderFullLoadCauseNoNackAndNoDuplicate() throws Exception {
-        routes.retainAll(Set.of(Route.TOPIC_STREAM, Route.DEAD_LETTER, Route.DELAYED));
+        routes.retainAll(
+                Set.of(Route.TOPIC_STREAM, Route.DEAD_LETTER, Route.DELAYED, Route.HALF_MESSAGE));
         publishDelayMs = 1;
         cluster = TestCluster.embedded(home, 1, "cluster.max-moves-per-node=16");
+        try (Admin admin =
+                Admin.create(
+                        Map.of("bootstrap.servers", "127.0.0.1:" + cluster.node(1).kafkaPort()))) {
+            NewTopic strict = new NewTopic("b.TOPIC_STREAM", Optional.of(1), Optional.empty());
+            admin.createTopics(List.of(strict.configs(Map.of("min.insync.replicas", "3"))))
+                    .all()
+                    .get();
+        }
         startFlows("a", 1, 1);
         startFlows("b", 1, 1);
         cluster.growTo(4);

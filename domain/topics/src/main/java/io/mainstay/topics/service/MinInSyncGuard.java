@@ -2,23 +2,29 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Enforces `min.insync.replicas` for the partitions of one raft group.
 ///
 /// Every write is committed on a majority, so only a higher value needs enforcement. Such a write
 /// is rejected while too few replicas are in sync, and the leader acknowledges it when enough
 /// replicas have synced it. A node that forwarded the write cannot observe that, and rechecks the
-/// in-sync replicas instead. Thread-safe.
+/// in-sync replicas instead. A former leader completes its writes from the reports of its
+/// successor, even after its own replica is removed. Thread-safe.
 final class MinInSyncGuard {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,13 +35,12 @@ final class MinInSyncGuard {
     /// Committed writes in log order. Guarded by itself.
     private final Deque<Pending> pending = new ArrayDeque<>();
 
-    private volatile boolean closed;
-
     private record Pending(
             int replicas,
             int term,
             long endOffset,
             long sinceNanos,
+            Supplier<@Nullable GroupState> reported,
             AppendOutcome outcome,
             Consumer<AppendOutcome> done) {}
 
@@ -45,11 +50,13 @@ final class MinInSyncGuard {
     }
 
     /// @param inSync counts the partition's in-sync replicas
+    /// @param reported returns the latest report of the raft group
     /// @param write appends the batch and reports to the given callback; not called if it is
     ///     rejected
     void append(
             TopicView topic,
             IntSupplier inSync,
+            Supplier<@Nullable GroupState> reported,
             Consumer<Consumer<AppendOutcome>> write,
             Consumer<AppendOutcome> done) {
         long configured = topic.legacy() ? 1 : topic.number(TopicSetting.MIN_INSYNC_REPLICAS);
@@ -68,11 +75,15 @@ final class MinInSyncGuard {
                                     .formatted(topic.name(), inSyncCount, required)));
             return;
         }
-        write.accept(outcome -> onResult(outcome, required, inSync, done));
+        write.accept(outcome -> onResult(outcome, required, inSync, reported, done));
     }
 
     private void onResult(
-            AppendOutcome outcome, int required, IntSupplier inSync, Consumer<AppendOutcome> done) {
+            AppendOutcome outcome,
+            int required,
+            IntSupplier inSync,
+            Supplier<@Nullable GroupState> reported,
+            Consumer<AppendOutcome> done) {
         GroupStatus status = group.status();
         if (!(outcome instanceof AppendOutcome.Stored
                 || outcome instanceof AppendOutcome.Duplicate)) {
@@ -87,6 +98,7 @@ final class MinInSyncGuard {
                                 status.term(),
                                 status.appliedOffset() + 1,
                                 clock.nanoTime(),
+                                reported,
                                 outcome,
                                 done));
             }
@@ -106,9 +118,7 @@ final class MinInSyncGuard {
                     return;
                 }
                 replicated = isReplicated(first);
-                if (!replicated
-                        && !closed
-                        && clock.nanoTime() - first.sinceNanos() < TIMEOUT_NANOS) {
+                if (!replicated && clock.nanoTime() - first.sinceNanos() < TIMEOUT_NANOS) {
                     return;
                 }
                 pending.removeFirst();
@@ -117,21 +127,43 @@ final class MinInSyncGuard {
         }
     }
 
-    /// Completes the pending writes, because the replica has stopped.
-    void close() {
-        closed = true;
-        poll();
+    boolean isIdle() {
+        synchronized (pending) {
+            return pending.isEmpty();
+        }
     }
 
     private boolean isReplicated(Pending write) {
-        long followers =
-                group.status().voters().stream()
+        GroupStatus status = group.status();
+        long acked =
+                status.voters().stream()
                         .filter(
                                 node ->
                                         group.followerAcks()
                                                 .has(node, write.term(), write.endOffset()))
                         .count();
-        return 1 + followers >= write.replicas();
+        if (status.role() == RaftGroup.Role.LEADER && status.term() == write.term()) {
+            return isEnough(acked, write, status.voters());
+        }
+        return 1 + acked >= write.replicas() || isReportedBySuccessor(write);
+    }
+
+    /// The write is committed, so every later leader has it at the same offset.
+    private static boolean isReportedBySuccessor(Pending write) {
+        GroupState state = write.reported().get();
+        if (state == null || state.term() <= write.term() || state.followers().isEmpty()) {
+            return false;
+        }
+        long acked =
+                state.followers().stream()
+                        .filter(each -> each.voter() && each.endOffset() >= write.endOffset())
+                        .count();
+        return isEnough(acked, write, state.voters());
+    }
+
+    /// The group has an extra voter during a move, which may be gone by now.
+    private static boolean isEnough(long followers, Pending write, List<Integer> voters) {
+        return 1 + followers >= Math.min(write.replicas(), voters.size());
     }
 
     private static AppendOutcome notEnoughReplicas(int required) {

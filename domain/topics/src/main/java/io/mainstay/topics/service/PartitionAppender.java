@@ -186,7 +186,12 @@ final class PartitionAppender {
             Consumer<Consumer<AppendOutcome>> write,
             Consumer<AppendOutcome> done) {
         group.inSyncGuard()
-                .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
+                .append(
+                        topic,
+                        () -> replicas.inSyncReplicas(topic, partition).size(),
+                        () -> replicas.stateOf(topic, partition),
+                        write,
+                        done);
     }
 
     private void appendValid(

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.function.Consumer;
 
 /// The local replica of one raft group that hosts partitions. Proposes their commands and gives
@@ -43,11 +44,14 @@ final class PartitionRaftGroup implements AutoCloseable {
     private final CommandBatcher<AppendOutcome> commands;
     private final Replica<PartitionsMachine, AppendOutcome> replica;
     private final MinInSyncGuard inSyncGuard;
+    private final Collection<MinInSyncGuard> stoppedGuards;
 
     PartitionRaftGroup(
             Replica<PartitionsMachine, AppendOutcome> replica,
             ServiceRuntime runtime,
-            Clock clock) {
+            Clock clock,
+            Collection<MinInSyncGuard> stoppedGuards) {
+        this.stoppedGuards = stoppedGuards;
         this.runtime = runtime;
         this.replica = replica;
         this.group = replica.group();
@@ -107,7 +111,7 @@ final class PartitionRaftGroup implements AutoCloseable {
 
     @Override
     public void close() {
-        inSyncGuard.close();
+        stoppedGuards.add(inSyncGuard);
     }
 
     /// Submits a command on behalf of a client.

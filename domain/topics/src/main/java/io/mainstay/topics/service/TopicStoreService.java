@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -86,6 +87,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final TopicChangeService changes;
     private final PreferredLeaderElector elector;
     private final Map<Integer, PartitionRaftGroup> groups;
+
+    /// The guards of removed replicas, until their writes are complete.
+    private final List<MinInSyncGuard> stoppedGuards = new CopyOnWriteArrayList<>();
+
     private final PartitionGroupLookup lookup;
     private final PartitionWatchers watches = new PartitionWatchers();
     private final PartitionReconciler reconciler;
@@ -127,7 +132,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         partitions.onReplica(_ -> watches::notifyAllPartitions);
         this.groups =
                 partitions.perReplica(
-                        replica -> new PartitionRaftGroup(replica, runtime, platform.clock()));
+                        replica ->
+                                new PartitionRaftGroup(
+                                        replica, runtime, platform.clock(), stoppedGuards));
         this.lookup = new PartitionGroupLookup(groups);
         this.appender =
                 new PartitionAppender(
@@ -210,6 +217,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         offsets.tick();
         reconciler.reconcileIfNeeded();
         replicas.poll();
+        stoppedGuards.forEach(MinInSyncGuard::poll);
+        stoppedGuards.removeIf(MinInSyncGuard::isIdle);
         reconciler.releaseWaitersWithoutReplica();
     }
 
