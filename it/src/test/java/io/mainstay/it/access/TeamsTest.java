@@ -409,6 +409,29 @@ class TeamsTest {
     }
 
     @Test
+    void colocationNeedsReadPermissionOnTheOtherQueue() throws Exception {
+        node.createUser("neighbour", "OPERATOR", "shop");
+        permit("neighbour", "bank", "^near");
+        String queue = "{'durable':true,'arguments':{'x-colocate-with':'foreign'}}";
+        api("neighbour", "PUT /messaging/queues/near?vhost=bank", queue, 403);
+        call("neighbour", "rabbitmq", "PUT /api/queues/bank/near", queue, 401);
+        try (Connection connection = node.amqp("neighbour", "bank")) {
+            assertRefused(
+                    connection,
+                    channel ->
+                            channel.queueDeclare(
+                                    "near",
+                                    true,
+                                    false,
+                                    false,
+                                    Map.of("x-colocate-with", "foreign")));
+            connection
+                    .createChannel()
+                    .queueDeclare("near", true, false, false, Map.of("x-colocate-with", "near-2"));
+        }
+    }
+
+    @Test
     void aConsumerStopsWhenItsUserLosesThePermission() throws Exception {
         node.createUser("reader", "CLIENT");
         permit("reader", "shop", ".*");

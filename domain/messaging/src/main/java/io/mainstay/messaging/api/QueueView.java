@@ -28,6 +28,10 @@ public record QueueView(
         String policy,
         String operatorPolicy) {
 
+    /// The argument that names another queue to share a raft group with. It decides where that queue
+    /// may be declared, so it needs read permission on it.
+    public static final String COLOCATE_WITH = "x-colocate-with";
+
     public QueueView withGroup(int other) {
         return new QueueView(
                 id,

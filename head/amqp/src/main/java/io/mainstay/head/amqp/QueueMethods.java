@@ -60,6 +60,9 @@ final class QueueMethods {
             if (!generated) {
                 AmqpResourceNames.checkNotReserved("queue", queueName);
             }
+            if (declare.arguments().get(QueueView.COLOCATE_WITH) instanceof String partner) {
+                permissions.checkQueue(Operation.READ, partner);
+            }
             if (declare.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
                 permissions.checkQueue(Operation.READ, queueName);
                 permissions.checkExchange(Operation.WRITE, exchange);

@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -13,8 +14,11 @@ final class ManagementPermissionChecks {
 
     private ManagementPermissionChecks() {}
 
-    static void checkDeadLetterExchange(RabbitRequest request, String queue, FieldTable arguments)
+    static void checkQueueArguments(RabbitRequest request, String queue, FieldTable arguments)
             throws ManagementApiException {
+        if (arguments.get(QueueView.COLOCATE_WITH) instanceof String partner) {
+            request.checkPermission(Operation.READ, partner);
+        }
         if (arguments.get(DEAD_LETTER_EXCHANGE) instanceof String exchange) {
             request.checkPermission(Operation.READ, queue);
             request.checkPermission(Operation.WRITE, exchange);

@@ -99,7 +99,7 @@ final class RabbitQueueCalls {
                 BODY_BYTES,
                 body -> {
                     FieldTable arguments = body.table("arguments");
-                    ManagementPermissionChecks.checkDeadLetterExchange(request, name, arguments);
+                    ManagementPermissionChecks.checkQueueArguments(request, name, arguments);
                     boolean isNew = request.vhost().queue(name) == null;
                     request.changeTopology(
                             new TopologyChange.DeclareQueue(

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// all others that name it. It is no [QueueArgument], because replicas of release 0.2.0 ignore it.
 public final class ColocationArgument {
 
-    public static final String NAME = "x-colocate-with";
+    public static final String NAME = QueueView.COLOCATE_WITH;
 
     private ColocationArgument() {}
 

@@ -3,6 +3,7 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
@@ -74,9 +75,12 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
         return switch (change) {
             case TopologyChange.DeclareQueue queue ->
                     authorizeDeclare(
-                            queue.vhost(),
-                            queue.name(),
-                            queue.arguments().get("x-dead-letter-exchange"));
+                                    queue.vhost(),
+                                    queue.name(),
+                                    queue.arguments().get("x-dead-letter-exchange"))
+                            && (!(queue.arguments().get(QueueView.COLOCATE_WITH)
+                                            instanceof String partner)
+                                    || authorize(queue.vhost(), Operation.READ, partner));
             case TopologyChange.DeclareExchange exchange ->
                     authorizeDeclare(
                             exchange.vhost(),
