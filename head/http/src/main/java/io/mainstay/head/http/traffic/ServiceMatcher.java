@@ -24,9 +24,12 @@ import java.util.regex.Pattern;
 /// Evidence counts only if it names exactly one service. Without it, a client or an address is a vertex of its own. Not thread-safe.
 final class ServiceMatcher {
 
-    /// The part of a name that differs between connections: Spring's `#1a2b:0`, Kafka's `-1`, a library's version.
+    /// The part of a name that differs between connections: Spring's `#1a2b:0`, Kafka's `-1`, the process id and thread of Kafka Streams, a library's version.
     private static final Pattern INSTANCE_SUFFIX =
-            Pattern.compile("(?s)(#.*|/\\d.*| grpc-.*|-\\d+)$");
+            Pattern.compile("(?s)(#.*|/\\d.*| grpc-.*|(-[-0-9a-f]{36})?-StreamThread-.*|-\\d+)$");
+
+    /// The ids that Kafka generates for clients without one.
+    private static final Pattern DEFAULT_NAME = Pattern.compile("(producer|consumer)-\\d+");
 
     private static final Pattern ROLE_SUFFIX = Pattern.compile("-(producer|consumer)$");
 
@@ -82,6 +85,7 @@ final class ServiceMatcher {
         return find(byName, name, Match.NAME)
                 .or(() -> find(byName, stem, Match.NAME))
                 .or(() -> find(byName, ROLE_SUFFIX.matcher(stem).replaceFirst(""), Match.NAME))
+                .filter(_ -> !DEFAULT_NAME.matcher(name).matches())
                 .or(() -> find(byName, user, Match.USER))
                 .or(
                         () ->

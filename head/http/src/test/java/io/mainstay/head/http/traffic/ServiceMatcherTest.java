@@ -83,6 +83,23 @@ class ServiceMatcherTest {
     }
 
     @Test
+    void defaultClientIdNamesNoService() {
+        register("PRODUCER", "10.0.0.3", 80);
+        assertThat(client("producer-1", "", "10.0.0.1")).isEqualTo("SERVICE ORDER by ADDRESS");
+        assertThat(client("producer-producer-1", "", "")).isEqualTo("SERVICE PRODUCER by NAME");
+    }
+
+    @Test
+    void streamThreadsMatchTheirApplication() {
+        assertThat(
+                        List.of(
+                                "stock-3f2b8c1e-9a4d-4e6f-8b7a-0c1d2e3f4a5b-StreamThread-2-consumer",
+                                "stock-StreamThread-1-producer"))
+                .map(name -> client(name, "", ""))
+                .containsOnly("SERVICE STOCK by NAME");
+    }
+
+    @Test
     void calledAddressMustMatchWithItsPort() {
         assertThat(describe(matcher.target("http", "10.0.0.1")))
                 .isEqualTo("SERVICE ORDER by ADDRESS");
