@@ -32,4 +32,11 @@ public final class CliException extends RuntimeException {
     public int exitCode() {
         return exitCode;
     }
+
+    /// Returns whether a read that failed this way may succeed after a failover or a restart.
+    public boolean isRetriable() {
+        return exitCode == ExitCode.FAILED
+                || exitCode == ExitCode.CANNOT_CONNECT
+                || exitCode == ExitCode.TIMEOUT;
+    }
 }

@@ -18,6 +18,10 @@ public final class CommandTree {
     private static final Map<String, String> VERB_ALIASES =
             Map.of("list", "ls", "show", "describe", "create", "add", "delete", "remove");
 
+    /// The commands whose arguments are record data, in which picocli must not expand `@file`.
+    private static final List<String> LITERAL_COMMANDS =
+            List.of("topic produce ", "topic consume ", "topic tail ");
+
     private final CommandLine root;
     private final List<String> arguments;
 
@@ -25,6 +29,8 @@ public final class CommandTree {
     public CommandTree(CommandLine root, List<String> arguments) {
         this.root = root;
         this.arguments = arguments;
+        root.setExpandAtFiles(
+                LITERAL_COMMANDS.stream().noneMatch(String.join(" ", arguments)::startsWith));
     }
 
     /// @param name must match the name in the annotation of `command`

@@ -80,8 +80,8 @@ public final class TopCommand extends AdminCommand {
                     printResult(snapshot, TopScreen.render(snapshot));
                 }
             } catch (CliException failure) {
-                // A view that is being watched outlasts a restart of its node.
-                if (done == 0 || count != null || failure.exitCode() != ExitCode.CANNOT_CONNECT) {
+                // A view that is being watched outlasts a stall or a restart of its node.
+                if (done == 0 || count != null || !failure.isRetriable()) {
                     throw failure;
                 }
                 redraw("Retrying: " + TextTable.printableMessage(failure.getMessage()));

@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /// Base class for the commands that print a topic's records. They join no consumer group.
 abstract class RecordScanCommand extends AdminCommand {
@@ -72,7 +71,8 @@ abstract class RecordScanCommand extends AdminCommand {
     @Option(
             names = "--delimiter",
             paramLabel = "TEXT",
-            description = "Follows each value with --raw (default: a newline).")
+            description =
+                    "Follows each value with --raw (default: a newline); \\n, \\t and \\0 are a newline, a tab and a zero byte.")
     private String delimiter = "\n";
 
     private long printed;
@@ -88,6 +88,7 @@ abstract class RecordScanCommand extends AdminCommand {
         if (!raw && isOnCommandLine("--delimiter")) {
             throw new CliException(ExitCode.USAGE, "--delimiter requires --raw");
         }
+        delimiter = delimiter.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0");
     }
 
     /// Prints the records from a position on.
@@ -135,10 +136,9 @@ abstract class RecordScanCommand extends AdminCommand {
                 }
                 return page;
             } catch (CliException failure) {
-                boolean isTransient =
-                        Set.of(ExitCode.FAILED, ExitCode.CANNOT_CONNECT, ExitCode.TIMEOUT)
-                                .contains(failure.exitCode());
-                if (!isTransient || !position.containsKey("cursor") || retries == MAX_RETRIES) {
+                if (!failure.isRetriable()
+                        || !position.containsKey("cursor")
+                        || retries == MAX_RETRIES) {
                     throw failure;
                 }
                 if (retries == 0) {
