@@ -203,6 +203,14 @@ final class AccessProbes {
                 admin("list topics", "GET", "/messaging/topics", ""),
                 admin("create or change a topic", "PUT", "/messaging/topics/managed", "{}"),
                 admin("read records", "GET", "/messaging/topics/open/partitions/0/records", ""),
+                admin("search the records of a topic", "POST", "/messaging/topics/open/scan", "{}"),
+                admin(
+                        "produce records",
+                        "POST",
+                        "/messaging/topics/open/records",
+                        "{'records':[{'payload':'x'}]}"),
+                admin("list Kafka ACLs", "GET", "/messaging/acls", ""),
+                admin("change a client quota", "PUT", "/messaging/quotas", "{'client':'none'}"),
                 admin("read a znode", "GET", "/coordination/znodes?path=/open", ""),
                 admin(
                         "read a znode whose ACL names others",

@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 
 /// Scans and produces records through the admin API and the CLI, and compares them with what Kafka's
 /// clients write and read. With `--long`, each request goes to the next of five nodes.
@@ -230,8 +231,93 @@ class TopicRecordsTest {
         }
         assertThat(CliJson.member(call("POST", "topics/live/scan", follow), "deleted"))
                 .isEqualTo(1);
+        assertThat(CliJson.member(call("POST", "topics/live/scan", Map.of("from", "1")), "deleted"))
+                .isEqualTo(1);
         ok("create other");
         assertThat(send("POST", "topics/other/scan", follow).status()).isEqualTo(400);
+    }
+
+    @Test
+    void followingFromAFutureOffsetReturnsNothingBeforeIt() throws Exception {
+        ok("create ahead --partitions 1");
+        Object cursor =
+                CliJson.member(call("POST", "topics/ahead/scan", Map.of("from", "1")), "cursor");
+        ok("produce ahead zero");
+        ok("produce ahead one");
+        assertThat(scan("ahead", "payload", Map.of("cursor", cursor, "follow", true)))
+                .containsExactly("one");
+    }
+
+    @Test
+    void argumentsWithAnAtSignAreNotFiles() throws Exception {
+        String value = "@" + Files.writeString(directory.resolve("private"), "content");
+        ok("create mentions --partitions 1");
+        ok("produce mentions " + value + " --key @@ann");
+        assertThat(ok("consume mentions --key @@ann")).endsWith("\t@@ann\t" + value + "\n");
+    }
+
+    @Test
+    void largeValueOfZeroBytesIsProducedAgain() throws Exception {
+        ok("create zeros --partitions 1 --set max.message.bytes=3000000");
+        ok(
+                "produce zeros --format raw --file "
+                        + Files.write(directory.resolve("zeros"), new byte[2 << 20]));
+        ok(
+                "produce zeros --format json --file "
+                        + Files.writeString(
+                                directory.resolve("zeros.json"), ok("consume zeros -o json")));
+        assertThat(scan("zeros", "bytes", Map.of())).containsExactly(2 << 20, 2 << 20);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void interleavedTransactionsAreFollowedExactlyOnce() throws Exception {
+        ok("create ledger --partitions 4");
+        List<FutureTask<List<Object>>> writers =
+                List.of(
+                        new FutureTask<>(() -> writeTransactions(1)),
+                        new FutureTask<>(() -> writeTransactions(2)));
+        FutureTask<String> follower = new FutureTask<>(() -> ok("consume ledger -f -n 600"));
+        Thread.startVirtualThread(follower);
+        writers.forEach(Thread::startVirtualThread);
+        List<Object> committed = new ArrayList<>();
+        for (var writer : writers) {
+            committed.addAll(writer.get());
+        }
+        assertThat(follower.get().lines())
+                .<Object>map(line -> line.split("\t")[3])
+                .containsExactlyInAnyOrderElementsOf(committed);
+        for (boolean backward : List.of(false, true)) {
+            assertThat(scan("ledger", "key", Map.of("count", 13, "backward", backward)))
+                    .containsExactlyInAnyOrderElementsOf(committed);
+        }
+    }
+
+    /// Aborts every other transaction, and returns the keys of the 300 committed records.
+    private static List<Object> writeTransactions(int writer) {
+        List<Object> committed = new ArrayList<>();
+        try (var producer = producer(Map.of("transactional.id", "writer-" + writer))) {
+            producer.initTransactions();
+            for (int round = 0; round < 12; round++) {
+                producer.beginTransaction();
+                List<String> keys = new ArrayList<>();
+                for (int i = 0; i < 50; i++) {
+                    keys.add(writer + "-" + round + "-" + i);
+                    var _ =
+                            producer.send(
+                                    new ProducerRecord<>(
+                                            "ledger", keys.getLast(), "x".repeat(100 * i)));
+                }
+                producer.flush();
+                if (round % 2 == 0) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                    committed.addAll(keys);
+                }
+            }
+        }
+        return committed;
     }
 
     @Test

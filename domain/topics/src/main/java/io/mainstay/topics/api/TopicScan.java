@@ -20,7 +20,7 @@ public record TopicScan(
     /// The position at which a page starts. A backward scan returns the records before it.
     public sealed interface Start {}
 
-    /// @param offset clamped to the offsets of each partition
+    /// @param offset 0 is the start of each partition, and `Long.MAX_VALUE` its end
     public record AtOffset(long offset) implements Start {}
 
     /// The first record of each partition with this timestamp or a later one.

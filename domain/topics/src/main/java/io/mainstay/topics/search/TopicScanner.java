@@ -122,11 +122,15 @@ public final class TopicScanner {
         };
     }
 
+    /// A forward range starts at an explicit offset even outside the log. Deleted offsets are then
+    /// reported, and a scan that follows the log returns nothing before that offset.
     private Range rangeAt(int partition, PartitionOffsets offsets, long offset) {
         long at = Math.clamp(offset, offsets.start(), endOf(offsets));
-        return request.backward()
-                ? new Range(partition, offsets.start(), at, Range.UNREAD)
-                : new Range(partition, at, endOf(offsets), Range.UNREAD);
+        if (request.backward()) {
+            return new Range(partition, offsets.start(), at, Range.UNREAD);
+        }
+        long from = offset == 0 || offset == Long.MAX_VALUE ? at : offset;
+        return new Range(partition, from, Math.max(from, endOf(offsets)), Range.UNREAD);
     }
 
     private void enqueue(PartitionScan scan) {

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// A key, value or header value of a record in JSON: text if it is UTF-8, otherwise base64.
+/// A key, value or header value of a record in JSON: text if it is UTF-8 with few control characters, otherwise base64.
 record RecordField(@Nullable String value, String encoding) {
     private static final String TEXT = "text";
     private static final String BASE64 = "base64";
@@ -21,9 +21,16 @@ record RecordField(@Nullable String value, String encoding) {
             return new RecordField(null, TEXT);
         }
         String text = PayloadText.decodeUtf8(ByteBuffer.wrap(bytes), truncated);
-        return text == null
+        return text == null || isBinary(text)
                 ? new RecordField(Base64.getEncoder().encodeToString(bytes), BASE64)
                 : new RecordField(text, TEXT);
+    }
+
+    /// Zero bytes are valid UTF-8, but JSON takes six bytes for each. With at most one control
+    /// character in five, escaping them no more than doubles the size.
+    private static boolean isBinary(String text) {
+        return 5 * text.chars().filter(c -> c < ' ' && "\t\n\r".indexOf(c) < 0).count()
+                > text.length();
     }
 
     /// Returns `null` if the field is absent or `null`.

@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /// Scans and produces the records of a whole topic.
-record TopicDataCalls(Clock clock) {
+record TopicDataCalls(Clock clock, Semaphore scanPermits) {
     private static final String TOPIC = "/api/v1/messaging/topics/{topic}";
     private static final int MAX_RECORDS = 1_000;
     private static final int MAX_HEADERS = 1_000;
@@ -36,6 +38,14 @@ record TopicDataCalls(Clock clock) {
     private static final int MAX_FIELD_BYTES = 4 << 20;
     private static final int MAX_SCAN_BODY_BYTES = 1 << 20;
     private static final int MAX_PRODUCE_BODY_BYTES = 8 << 20;
+
+    /// A page of large records takes about 24 MiB of heap until it is written.
+    private static final int MAX_SCANS =
+            (int) Math.max(2, Runtime.getRuntime().maxMemory() / (32 << 20));
+
+    TopicDataCalls(Clock clock) {
+        this(clock, new Semaphore(MAX_SCANS));
+    }
 
     private interface TopicHandler {
         void run(AdminRequest request, TopicStore store, TopicView topic, JsonRequestBody body)
@@ -51,7 +61,7 @@ record TopicDataCalls(Clock clock) {
                         ResourceType.TOPIC,
                         ResponseType.of(ScannedRecordsJson.class),
                         namespaces,
-                        guarded(KafkaAcl.READ, "read", MAX_SCAN_BODY_BYTES, TopicDataCalls::scan)),
+                        guarded(KafkaAcl.READ, "read", MAX_SCAN_BODY_BYTES, this::scan)),
                 TopicRouteFactory.route(
                         HttpMethod.POST,
                         TOPIC + "/records",
@@ -104,8 +114,7 @@ record TopicDataCalls(Clock clock) {
                 });
     }
 
-    private static void scan(
-            AdminRequest request, TopicStore store, TopicView topic, JsonRequestBody body)
+    private void scan(AdminRequest request, TopicStore store, TopicView topic, JsonRequestBody body)
             throws BadRequestException {
         boolean backward = body.booleanValue("backward", false);
         TopicScan scan =
@@ -122,8 +131,23 @@ record TopicDataCalls(Clock clock) {
                                 MAX_HEADERS),
                         body.intValue("count", 1, MAX_RECORDS, DEFAULT_COUNT));
         body.rejectUnknownFields();
+        if (!scanPermits.tryAcquire()) {
+            request.respondError(
+                    503,
+                    "UNAVAILABLE",
+                    "too many concurrent topic scans: this node's heap allows " + MAX_SCANS,
+                    "a retry of the same request");
+            return;
+        }
+        CompletableFuture<ScannedRecordsJson> result =
+                CompletableFuture.completedFuture(scan)
+                        .thenCompose(store::scan)
+                        .thenApply(page -> ScannedRecordsJson.of(topic, page));
+        // Released on the event loop, so that pages cannot pile up in its queue.
+        Consumer<Semaphore> release = request.onLoop(Semaphore::release);
+        var _ = result.whenComplete((_, _) -> release.accept(scanPermits));
         request.whenDone(
-                store.scan(scan).thenApply(page -> ScannedRecordsJson.of(topic, page)),
+                result,
                 page -> {
                     if (!page.items().isEmpty()) {
                         audit(request, "browsing records of", topic, page.items().size() + " read");
