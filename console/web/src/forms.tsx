@@ -194,3 +194,9 @@ export function settingsOf(fields: FormData): Fields {
 export function argumentsOf(settings: Fields): Fields {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name.startsWith("x-") ? name : "x-" + name, value]));
 }
+
+/** Returns the text of a text area, or the original if it was not edited: a text area changes carriage returns. */
+export function editedTextOf(fields: FormData, name: string, original: string): string {
+  const text = textOf(fields, name);
+  return original.replace(/\r\n?/g, "\n") === text ? original : text;
+}

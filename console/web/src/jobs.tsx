@@ -3,7 +3,7 @@ import type { Job } from "./api/schema";
 import { type Column, PolledList, RowLink } from "./data-table";
 import { Dialog, InputError } from "./dialog";
 import { ago, dateTime } from "./format";
-import { Field, textOf } from "./forms";
+import { editedTextOf, Field, textOf } from "./forms";
 import { link, linkBack } from "./hash-router";
 import { live, useLive } from "./live";
 import { Facts, ResourceHeading } from "./page-parts";
@@ -103,7 +103,7 @@ function JobDialog({ job, close }: { job: Job | null; close: () => void }) {
     if (job === null && (await jobApi.find(name)) !== undefined) {
       throw new InputError("A job with this name already exists.");
     }
-    await jobApi.put(name, { schedule: text("schedule"), zone: text("zone"), target: text("target"), payload: textOf(fields, "payload") });
+    await jobApi.put(name, { schedule: text("schedule"), zone: text("zone"), target: text("target"), payload: editedTextOf(fields, "payload", job?.payload ?? "") });
     location.hash = link("jobs", name);
   };
   return (

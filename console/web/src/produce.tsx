@@ -1,6 +1,6 @@
 import type { RecordHeader, ScannedRecord } from "./api/schema";
 import { Dialog, InputError } from "./dialog";
-import { Check, Choice, Field, textOf } from "./forms";
+import { Check, Choice, editedTextOf, Field, textOf } from "./forms";
 import { plainText } from "./text";
 import { type TopicDetails, topicApi } from "./topic-api";
 
@@ -29,7 +29,7 @@ export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
   const produce = async (fields: FormData) => {
     const format = textOf(fields, "format");
     const key = textOf(fields, "recordKey");
-    const value = textOf(fields, "value");
+    const value = editedTextOf(fields, "value", copyOf?.payload ?? "");
     const partition = textOf(fields, "toPartition");
     if (format === "json") {
       try {
@@ -38,11 +38,11 @@ export function ProduceDialog({ topic, copyOf, onResult, close }: Props) {
         throw new InputError(`The value is not JSON: ${(failure as Error).message}`);
       }
     }
-    // Form fields normalize line breaks, so an unchanged field is taken from the original.
+    // An input drops line breaks, so an unchanged key is taken from the original.
     const result = await topicApi.produce(topic.name, {
       key: copyOf?.key?.replace(/[\r\n]/g, "") === key ? copyOf.key : key || null,
       keyEncoding: encodingOf(textOf(fields, "keyFormat")),
-      payload: format === "tombstone" ? null : copyOf?.payload?.replace(/\r\n?/g, "\n") === value ? copyOf.payload : value,
+      payload: format === "tombstone" ? null : value,
       encoding: encodingOf(format),
       headers: [...(fields.has("keepHeaders") ? copyOf!.headers : []), ...parseHeaders(textOf(fields, "headers"))],
       ...(partition !== "" && { partition: Number(partition) }),

@@ -50,7 +50,12 @@ class RecordScan {
 
   /** Prepends the newest of the records that have arrived since the last call. */
   async tail() {
-    if (this.state.busy || this.endCursor === "") {
+    if (this.state.busy) {
+      return;
+    }
+    if (this.endCursor === "") {
+      // The first page has failed.
+      await this.more();
       return;
     }
     await this.run(async () => {

@@ -22,6 +22,11 @@ function withZone(from: string): string {
   return Number.isNaN(time) ? from : new Date(time).toISOString();
 }
 
+/** A backward scan starts before its offset, but the user expects to see the record that they named. */
+function startOf(from: string, backward: boolean): string {
+  return backward && /^\d+$/.test(from) ? String(BigInt(from) + 1n) : withZone(from) || (backward ? "latest" : "earliest");
+}
+
 /** Browses, searches and follows the records of all partitions, without affecting consumers. */
 export function Records({ topic }: { topic: TopicDetails }) {
   const { params } = useHashLocation();
@@ -40,7 +45,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const [draft, setDraft] = useState<{ copyOf: ScannedRecord | null } | null>(null);
   const [statusText, setStatusText] = useState("");
   const isTailing = wantsTail && backward && param("from") === "";
-  const scan = useRecordScan(topic.name, query, withZone(param("from").trim()) || (backward ? "latest" : "earliest"), epoch, isTailing && open === "");
+  const scan = useRecordScan(topic.name, query, startOf(param("from").trim(), backward), epoch, isTailing && open === "");
   const restart = (view: Record<string, string>) => {
     setViewParams(view, true);
     setOpen("");
@@ -77,9 +82,9 @@ export function Records({ topic }: { topic: TopicDetails }) {
           {scan.trimmed && "The last loaded "}
           {pluralize(scan.records.length, "record")}
           {!isTailing && scan.remaining > 0 && `, ${count(scan.remaining)} more to scan`}
-          {scan.skipped > 0 && <span class="tag warn">{count(scan.skipped)} skipped: too many to show, or deleted</span>}
+          {scan.skipped > 0 && <span class="tag warn">{count(scan.skipped)} {backward ? "skipped: too many to show, or deleted" : "already deleted"}</span>}
         </p>
-        {isTailing && <span class={open === "" ? "status ok" : "status off"}>{open === "" ? "live" : "paused while a record is open"}</span>}
+        {isTailing && <span class={open + scan.problem === "" ? "status ok" : "status off"}>{open !== "" ? "paused while a record is open" : scan.problem === "" ? "live" : "retrying"}</span>}
         <div class="buttons">
           <button type="button" onClick={toggleTail}>{isTailing ? "Stop tail" : "Live tail"}</button>
           <button type="button" onClick={() => setDraft({ copyOf: null })}>Produce…</button>

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { api } from "./api";
 import type { Partition, TopicSetting } from "./api/schema";
 import { Groups } from "./consumer-groups";
 import { type Column, DataTable } from "./data-table";
@@ -104,7 +105,7 @@ function Summary({ topic, rate }: { topic: TopicDetails; rate: number | null }) 
     <Facts
       tiles
       values={{
-        Records: shown(total(topic, recordsOf)),
+        Records: <>{shown(total(topic, recordsOf))}{policy.includes("compact") && <small>before compaction</small>}</>,
         Size: shown(total(topic, (each) => each.bytes), bytes),
         Produced: shown(rate, perSecond),
         Partitions: <>{count(topic.partitions.length)}{offline > 0 && <small class="bad">{count(offline)} unavailable</small>}</>,
@@ -124,16 +125,18 @@ const PARTITION_ORDERS = {
 
 function Partitions({ topic }: { topic: TopicDetails }) {
   const list = useListControls("partition");
+  const { value: cluster } = usePolled("cluster", api.cluster, 0);
+  const nameOf = (node: number) => cluster?.nodes.find((each) => each.node === node)?.name || `node ${node}`;
   const largest = Math.max(1, ...topic.partitions.map((each) => each.bytes ?? 0));
   const columns: Column<Partition>[] = [
     { title: "Partition", sort: "partition", cell: (each) => each.partition },
-    { title: "Leader", sort: "leader", cell: (each) => (each.leader < 0 ? <span class="status bad">none</span> : <a href={link("nodes")}>node {each.leader}</a>) },
+    { title: "Leader", sort: "leader", cell: (each) => (each.leader < 0 ? <span class="status bad">none</span> : <a href={link("nodes")}>{nameOf(each.leader)}</a>) },
     {
       title: "Replicas",
       cell: (each) =>
         each.replicas.map((node) => {
           const isInSync = each.inSyncReplicas.includes(node);
-          return <span key={node} class={isInSync ? "replica status ok" : "replica status bad"}>node {node}{!isInSync && " (out of sync)"}</span>;
+          return <span key={node} class={isInSync ? "replica status ok" : "replica status bad"}>{nameOf(node)}{!isInSync && " (out of sync)"}</span>;
         }),
     },
     { title: "Start offset", kind: "number", cell: (each) => shown(each.start) },
@@ -174,7 +177,7 @@ function Settings({ topic, changed }: { topic: TopicDetails; changed: () => void
       title: "Value",
       cell: (each) => (
         <>
-          <Text value={valueOf(each)} max={40} />
+          <span class="setting"><Text value={valueOf(each)} max={40} /></span>
           {isChanged(each) && <span class="tag accent">changed</span>}
           <small class="below">{inUnits(each.name, valueOf(each))}</small>
         </>

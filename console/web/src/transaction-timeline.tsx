@@ -85,7 +85,8 @@ function CallRows({ of, history, skip, call, endMs }: Props & { call: Call; endM
       <tr>
         <th scope="row" class="name">
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={() => setOpen(!open)}>
-            <span><span class="faint"><Text value={call.branch} /></span> <Text value={call.target} /></span>
+            <span class="faint branch"><Text value={call.branch} /></span>
+            <Text value={call.target} />
           </button>
         </th>
         <td>{call.op}</td>

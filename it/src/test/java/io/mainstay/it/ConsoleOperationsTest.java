@@ -34,7 +34,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,13 +121,7 @@ class ConsoleOperationsTest {
 
     private static void capture(String name, String selector, String text) throws IOException {
         browser.awaitText(selector, text);
-        Path screenshots = Files.createDirectories(Path.of("target", "screenshots"));
-        for (String theme : List.of("dark", "light")) {
-            browser.script(
-                    "document.documentElement.dataset.theme = arguments[0]; dispatchEvent(new Event('themechange')); return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))",
-                    theme);
-            browser.saveScreenshot(screenshots.resolve(name + "-" + theme + ".png"));
-        }
+        browser.saveScreenshots(name);
     }
 
     private static Map<String, Object> kafka() {
@@ -213,7 +206,7 @@ class ConsoleOperationsTest {
             browser.awaitText(".toolbar", i + " records");
         }
         browser.click("Partitions");
-        capture("partitions", ".replica", "node 3");
+        capture("partitions", ".replica", "n3");
         browser.click("Settings");
         browser.clickByLabel("Edit retention.ms");
         browser.fill("value", "86400000");
@@ -228,6 +221,10 @@ class ConsoleOperationsTest {
         capture("group", "[data-label='committed offset']", "60");
         browser.click("60");
         browser.awaitText(".records tr:first-child [data-label=offset]", "60");
+        open("topics/topics/orders/records?partition=1&from=70");
+        browser.awaitText(".records tr:first-child [data-label=offset]", "70");
+        open("topics/groups");
+        capture("groups", "tbody", "shipping");
     }
 
     @Test
@@ -280,7 +277,8 @@ class ConsoleOperationsTest {
         open("transactions");
         capture("transactions", "tbody", "rolled back");
         browser.click("order-4711");
-        browser.click("02 " + shopUrl + "/payments/charge");
+        browser.awaitText(".timeline", "/payments/charge");
+        browser.script("document.querySelectorAll('.timeline .row')[1].click()");
         browser.awaitText(".payload", "9007199254740993");
         capture("timeline", ".attempts", "503");
         assertThat(browser.texts(".timeline td:nth-child(2)"))
@@ -310,6 +308,17 @@ class ConsoleOperationsTest {
                                 .isEmpty());
         browser.click("close-day");
         capture("job", "tbody", "succeeded");
+        String payload = "\"a\\r\\nb\"";
+        call(
+                "PUT",
+                "jobs/close-day",
+                "{'schedule':'0 1 1 1 *','target':'lb://billing/close','payload':" + payload + "}");
+        browser.awaitText("0 1 1 1 *");
+        browser.click("Edit…");
+        browser.fill("schedule", "0 2 1 1 *");
+        browser.click("Save");
+        browser.awaitText("code", "0 2 1 1 *");
+        assertThat(call("GET", "jobs", "")).contains(payload);
         browser.click("Delete…");
         browser.click("Delete");
         browser.awaitText(".notice", "No jobs");
@@ -394,7 +403,8 @@ class ConsoleOperationsTest {
             channel.basicQos(10);
             channel.basicConsume("orders", false, (_, _) -> {}, _ -> {});
             open("queues");
-            capture("queues", "tbody", "190");
+            capture("queues", ".title", "590 messages");
+            browser.awaitText("tbody", "190");
             browser.click("orders");
             capture("queue", "main", "order.#");
             browser.script("document.querySelector('.messages > .title button').click()");
@@ -402,6 +412,10 @@ class ConsoleOperationsTest {
             browser.script(
                     "document.querySelector('.messages .row').click(); document.querySelector('.messages').scrollIntoView()");
             capture("queue-messages", ".payload", "9007199254740993");
+            open("exchanges");
+            capture("bindings", "main", "3 bindings");
+            open("nodes");
+            capture("nodes", "tbody", "n3");
         }
     }
 }

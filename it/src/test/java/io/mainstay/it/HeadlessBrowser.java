@@ -226,6 +226,17 @@ public final class HeadlessBrowser implements AutoCloseable {
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
+    /// Saves the page in both themes to `target/screenshots`.
+    void saveScreenshots(String name) throws IOException {
+        Path directory = Files.createDirectories(Path.of("target", "screenshots"));
+        for (String theme : List.of("dark", "light")) {
+            script(
+                    "document.documentElement.dataset.theme = arguments[0]; dispatchEvent(new Event('themechange')); return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))",
+                    theme);
+            saveScreenshot(directory.resolve(name + "-" + theme + ".png"));
+        }
+    }
+
     /// Returns the errors that the browser logged since the last call, such as script errors and
     /// content security policy violations.
     public List<String> errors() {

@@ -3,7 +3,6 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
-import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
@@ -20,9 +19,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -63,26 +62,12 @@ class TrafficPagesTest {
         browser.errors();
     }
 
-    private void screenshot(String name) throws IOException {
-        Path directory = Files.createDirectories(Path.of("target", "screenshots"));
-        for (String theme : List.of("dark", "light")) {
-            browser.script(
-                    "const select = document.querySelector('.theme select'); select.value = arguments[0]; select.dispatchEvent(new Event('change'))",
-                    theme);
-            Conditions.await(
-                    "the theme",
-                    ShopTraffic.TIMEOUT,
-                    () -> !browser.texts("[data-theme=" + theme + "]").isEmpty());
-            browser.saveScreenshot(directory.resolve(name + "-" + theme + ".png"));
-        }
-    }
-
     @Test
     void mapShowsPathsAndLeadsToTheRegistry() throws Exception {
         shop.placeOrders(500);
         open("map");
         browser.awaitText(".vertex[data-kind=CLIENT]", "<b>cron</b>");
-        screenshot("map");
+        browser.saveScreenshots("map");
         browser.clickByLabel("service BILLING");
         browser.awaitNoText(".vertex", "MAILER");
         assertThat(browser.texts(".vertex strong"))
@@ -95,7 +80,7 @@ class TrafficPagesTest {
         browser.awaitText(".detail", "billing-5");
         browser.click("ORDER");
         browser.awaitText(".detail .vertex", "sales");
-        screenshot("registry");
+        browser.saveScreenshots("registry");
 
         browser.click("Service map");
         browser.choose(".namespace select", "lab");
@@ -110,7 +95,10 @@ class TrafficPagesTest {
         open("connections");
         browser.awaitText("tbody th", "<b>cron</b>");
         browser.awaitText(".protocols", "kafka");
-        screenshot("connections");
+        browser.saveScreenshots("connections");
+        browser.click("mailer");
+        browser.awaitText("main", "hannel");
+        browser.saveScreenshots("connection");
         browser.click("Overview");
         shop.admin(
                 "PUT",
@@ -122,7 +110,7 @@ class TrafficPagesTest {
         browser.awaitText(".health .banner", "mainstay route show");
         browser.awaitText(".health a", "All routes");
         browser.awaitText("h2 + .protocols", "kafka");
-        screenshot("overview");
+        browser.saveScreenshots("overview");
         browser.clickByLabel("kafka connections");
         browser.awaitText("tbody th", "billing-0");
         assertThat(browser.texts("tbody td:first-of-type")).containsOnly("kafka");
@@ -144,7 +132,7 @@ class TrafficPagesTest {
         browser.awaitText(".data", "theirs");
         browser.click("Save");
         browser.awaitText("dialog [role=alert]", "version");
-        screenshot("znode");
+        browser.saveScreenshots("znode");
         assertThat(CliJson.member(shop.admin("GET", znode, ""), "text")).isEqualTo("theirs");
 
         browser.click("Cancel");
@@ -161,6 +149,42 @@ class TrafficPagesTest {
         browser.awaitNoText(".way", "limits");
         assertThat(TestHttp.call("PUT", url, "{\"text\":\"late\",\"version\":2}").status())
                 .isEqualTo(404);
+    }
+
+    @Test
+    void znodeThatWasCreatedAgainIsNotDeleted() throws Exception {
+        String znode = "coordination/znodes?path=/leader";
+        shop.admin("PUT", znode, "{'text':'first'}");
+        open("coordination/znodes/%2Fleader");
+        browser.awaitText(".data", "first");
+        browser.saveScreenshots("znodes");
+        browser.click("Delete…");
+        shop.admin("DELETE", znode, "");
+        shop.admin("PUT", znode, "{'text':'second'}");
+        browser.click("Delete");
+        browser.awaitText("dialog [role=alert]", "created again");
+        browser.click("Cancel");
+        assertThat(CliJson.member(shop.admin("GET", znode, ""), "text")).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "exchanges, amq.topic",
+        "exchanges/%2F/amq.topic, Bind",
+        "connections/amqp, mailer",
+        "admin/vhosts, Queues",
+        "admin/policies, polic",
+        "admin/users, user",
+        "admin/definitions, Export"
+    })
+    void pageFitsBesideTheSidebar(String page, String text) throws Exception {
+        open(page);
+        browser.awaitText("main", text);
+        browser.saveScreenshots(page.replaceAll("[^a-z]+", "-"));
+        assertThat(
+                        browser.script(
+                                "return [...document.querySelectorAll('html, .scroll')].every((e) => e.scrollWidth <= e.clientWidth)"))
+                .isEqualTo(true);
     }
 
     @Test
@@ -182,7 +206,7 @@ class TrafficPagesTest {
         open("coordination/locks");
         browser.awaitText("ul.lock-clients", "worker-1");
         browser.awaitText("ol.lock-clients", "<i>worker-2");
-        screenshot("locks");
+        browser.saveScreenshots("locks");
         shop.admin(
                 "DELETE",
                 "coordination/locks/nightly-import?holder=worker-1&session=" + session,
@@ -193,13 +217,20 @@ class TrafficPagesTest {
         shop.admin("POST", "coordination/counters/lamps", "{'add':400}");
         browser.click("Counters");
         browser.awaitText("tbody tr", "lamps\t400");
+        browser.saveScreenshots("counters");
+        browser.click("Sessions");
+        browser.awaitText("tbody", "0x");
+        browser.saveScreenshots("sessions");
+        browser.script("document.querySelector('tbody a').click()");
+        browser.awaitText("main h2", "");
+        browser.saveScreenshots("session");
 
         shop.admin("PUT", "coordination/caches/prices/eu%2Flamp.1", "{'value':'<b>49'}");
         browser.click("Caches");
         browser.click("prices");
         browser.click("eu/lamp.1");
         browser.awaitText("dialog", "<b>49");
-        screenshot("cache");
+        browser.saveScreenshots("cache");
         browser.click("Invalidate");
         browser.awaitText("tbody .status", "expired");
         assertThat(browser.errors()).isEmpty();
@@ -227,7 +258,7 @@ class TrafficPagesTest {
         open("map");
         browser.awaitText(".title p", "1,010 edges");
         assertThat(browser.texts(".vertex.several strong")).hasSize(4).containsOnly("250 topics");
-        screenshot("map-1000");
+        browser.saveScreenshots("map-1000");
         open("map?find=table997");
         browser.awaitText(".title p", "1 edge");
         assertThat(browser.texts(".vertex strong"))
