@@ -50,7 +50,8 @@ record HealthSummary(String state, List<Problem> problems) {
 
     String displayState() {
         return switch (state) {
-            case "HEALTHY" -> "healthy";
+            case "HEALTHY" ->
+                    problems.isEmpty() ? "healthy" : "serving, with problems in the cluster";
             case "DEGRADED" -> "degraded";
             case "NOT_SERVING" -> "not serving";
             default -> state;

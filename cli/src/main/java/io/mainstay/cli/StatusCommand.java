@@ -29,6 +29,12 @@ public final class StatusCommand extends AdminCommand {
     private boolean check;
 
     @Option(
+            names = "--strict",
+            description =
+                    "Exits with code 1 for any problem, also of an application or another node.")
+    private boolean strict;
+
+    @Option(
             names = "--all",
             description =
                     "Also shows all metrics. This is the default if the output is not a terminal, unless --check or --since is given.")
@@ -77,7 +83,11 @@ public final class StatusCommand extends AdminCommand {
                 table(overview).print(out());
             }
         }
-        return check && !health.isHealthy() || !health.isServing() ? ExitCode.FAILED : ExitCode.OK;
+        boolean fails =
+                !health.isServing()
+                        || check && !health.isHealthy()
+                        || strict && !health.problems().isEmpty();
+        return fails ? ExitCode.FAILED : ExitCode.OK;
     }
 
     /// Whether a script may be reading the output. Scripts search the metrics table, so it is

@@ -285,11 +285,12 @@ class ClusterMonitoringTest {
                     () ->
                             assertThat(cli(node, "status").out())
                                     .contains(
-                                            "degraded",
+                                            "with problems",
                                             "'order-1'",
                                             "'order-2'",
                                             "mainstay transaction show",
                                             "'payments'"));
+            assertThat(cli(node, "status", "--strict").exitCode()).isEqualTo(1);
         }
         eventually(
                 () ->
@@ -304,6 +305,19 @@ class ClusterMonitoringTest {
                                                         "circuit-breaker-open")
                                                 .getSum())
                                 .isEqualTo(1));
+    }
+
+    @Test
+    void problemsOfApplicationsDoNotFailTheCheckOfANode() {
+        for (EmbeddedNode node : cluster.running()) {
+            eventually(
+                    () -> {
+                        CliRunner.Result status = cli(node, "status", "--check");
+                        assertThat(status.out()).contains("'order-1'", "'payments'");
+                        assertThat(status.exitCode()).as(status.out()).isZero();
+                        assertThat(series(scrapeAll(), "mainstay_problems", "").getMax()).isZero();
+                    });
+        }
     }
 
     @Test

@@ -82,12 +82,22 @@ public record NodeHealth(
                     "link-certificate-ends",
                     "backup-failed");
 
+    /// The codes of the problems that a client's application causes, and that no node can resolve.
+    private static final Set<String> APPLICATION_CODES =
+            Set.of(
+                    "circuit-breaker-open",
+                    "consumer-lag-growing",
+                    "queue-backlog-growing",
+                    "transactions-parked",
+                    "transactions-stuck");
+
     /// A certificate that expires within this time is reported as a problem.
     static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
     public HealthJson report() {
-        List<ProblemJson> problems = problems();
-        String serving = problems.isEmpty() ? "HEALTHY" : "DEGRADED";
+        List<ProblemJson> problems = ownProblems(true);
+        String serving = countDegrading(problems) == 0 ? "HEALTHY" : "DEGRADED";
+        problems.addAll(findings.ofOtherNodes(cluster::displayName, true));
         return new HealthJson(
                 ready.getAsBoolean() ? serving : "NOT_SERVING", problems, notes.get());
     }
@@ -117,14 +127,25 @@ public record NodeHealth(
         return presence;
     }
 
-    List<ProblemJson> problems() {
-        return problems(true);
+    /// Counts the problems that make this node `DEGRADED`. Those of applications and of other nodes
+    /// do not, because a rolling restart waits for each node to be healthy.
+    long countDegrading() {
+        return countDegrading(ownProblems(false));
     }
 
-    List<ProblemJson> problems(boolean withSubjects) {
+    private static long countDegrading(List<ProblemJson> own) {
+        return own.stream().filter(each -> !APPLICATION_CODES.contains(each.code())).count();
+    }
+
+    List<ProblemJson> problemsWithoutSubjects() {
+        List<ProblemJson> problems = ownProblems(false);
+        problems.addAll(findings.ofOtherNodes(cluster::displayName, false));
+        return problems;
+    }
+
+    private List<ProblemJson> ownProblems(boolean withSubjects) {
         List<ProblemJson> problems = builtInProblems();
         problems.addAll(findings.ofThisNodeAndCluster(withSubjects));
-        problems.addAll(findings.ofOtherNodes(cluster::displayName, withSubjects));
         return problems;
     }
 

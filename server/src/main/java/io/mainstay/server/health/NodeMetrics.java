@@ -180,8 +180,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
         Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
                 .description("Whether the node serves clients")
                 .register(meters);
-        Gauge.builder("mainstay.problems", health, h -> h.problems().size())
-                .description("Number of problems that 'mainstay status' reports")
+        Gauge.builder("mainstay.problems", health, NodeHealth::countDegrading)
+                .description("Number of problems for which 'mainstay status --check' fails")
                 .register(meters);
         Gauge.builder("mainstay.release", () -> 1)
                 .description("Release of the node, in the label; the value is always 1")

@@ -74,7 +74,7 @@ public record NodeStatusProvider(
 
     @Override
     public List<ProblemJson> problemsWithoutSubjects() {
-        return health.problems(false);
+        return health.problemsWithoutSubjects();
     }
 
     @Override
