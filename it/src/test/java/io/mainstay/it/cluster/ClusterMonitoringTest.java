@@ -342,6 +342,29 @@ class ClusterMonitoringTest {
     }
 
     @Test
+    void abortedRecordsAreNoLagInTime() throws Exception {
+        send("PUT", api(cluster.node(1), "/messaging/topics/refunds"), Map.of());
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("refunds", 0, 1L, "k", "v")).get();
+        producer.abortTransaction();
+        commit("audit", "refunds", 0);
+        String path = "/messaging/groups?topic=refunds";
+        eventually(
+                () ->
+                        assertThat(rows(items(cluster.node(2), path), "lag", "lagMs"))
+                                .containsExactly("2 0"));
+
+        produce("refunds", 1);
+        eventually(
+                () ->
+                        assertThat(
+                                        Long.parseLong(
+                                                rows(items(cluster.node(2), path), "lagMs")
+                                                        .getFirst()))
+                                .isBetween(AGE_MS, 2 * AGE_MS));
+    }
+
+    @Test
     void sumsOverAllNodesCountEachPartitionOnce() {
         eventually(
                 () -> {

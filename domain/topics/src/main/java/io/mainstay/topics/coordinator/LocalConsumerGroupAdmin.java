@@ -361,6 +361,8 @@ record LocalConsumerGroupAdmin(
                                 partition.committedOffset()));
             }
         }
+        // Some clients commit -1 for a partition that they have not read.
+        groupOffsets.removeIf(groupOffset -> groupOffset.offset() < 0);
         groupOffsets.sort(BY_PARTITION);
         return groupOffsets;
     }

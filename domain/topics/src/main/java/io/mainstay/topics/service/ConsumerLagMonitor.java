@@ -7,9 +7,7 @@ import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.topics.api.GroupLag;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,11 +24,9 @@ final class ConsumerLagMonitor {
 
     static final Duration TICK = Duration.ofSeconds(5);
 
-    private record Subscription(String group, String topic) {}
-
     /// The latest sample of one namespace. At most one is being taken, which then owns `trend`.
     private final class Sample {
-        final BacklogTrend<Subscription> trend = new BacklogTrend<>(window);
+        final ConsumerLagTrend trend = new ConsumerLagTrend(window);
         CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
         volatile List<GroupLag> groups = List.of();
         volatile List<String> growing = List.of();
@@ -61,33 +57,8 @@ final class ConsumerLagMonitor {
     }
 
     private void onMeasured(String namespace, Sample sample, List<GroupLag> groups) {
-        Map<Subscription, GroupLag> behind = new LinkedHashMap<>();
-        for (GroupLag group : groups) {
-            group.byTopic()
-                    .forEach(
-                            (topic, own) -> behind.put(new Subscription(group.name(), topic), own));
-        }
-        behind.values().removeIf(own -> own.lagMs() <= 0);
-        Map<Subscription, Long> sizes = new HashMap<>();
-        behind.forEach((key, own) -> sizes.put(key, own.records()));
-        sample.trend.update(sizes, lag.clock().nanoTime());
-        List<String> growing = new ArrayList<>();
-        behind.forEach(
-                (key, own) -> {
-                    boolean isStalled = own.members() > 0 && sample.trend.isNotShrinking(key);
-                    if (own.lagMs() >= window.toMillis()
-                            && (isStalled || sample.trend.isGrowing(key))) {
-                        growing.add(
-                                "%s on topic '%s' (%d records, %d s behind)"
-                                        .formatted(
-                                                HealthChecks.subject(namespace, key.group),
-                                                key.topic,
-                                                own.records(),
-                                                own.lagMs() / 1_000));
-                    }
-                });
         sample.groups = groups;
-        sample.growing = growing;
+        sample.growing = sample.trend.update(namespace, groups, lag.clock().nanoTime());
     }
 
     void registerCheck(HealthChecks checks) {

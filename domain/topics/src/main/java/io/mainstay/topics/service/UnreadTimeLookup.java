@@ -11,6 +11,7 @@ import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.FieldLists;
+import io.mainstay.topics.view.AbortedTransactionEntry;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
 
@@ -45,7 +46,7 @@ record UnreadTimeLookup(
     /// The size of every batch that is a transaction marker.
     private static final int MARKER_BYTES = 78;
 
-    private static final int MAX_SKIPPED_MARKERS = 100;
+    private static final int MAX_SKIPPED_BATCHES = 100;
 
     record Position(long partition, long offset) {}
 
@@ -121,7 +122,8 @@ record UnreadTimeLookup(
                         positions.stream().map(each -> timestamp(group, each)).toList());
     }
 
-    /// Skips transaction markers: a consumer that has read everything may commit before the last one.
+    /// Skips transaction markers and aborted batches: a consumer that has read everything may commit
+    /// before them. Never reads the object store, so an evicted batch is skipped if it may be either.
     private static long timestamp(PartitionRaftGroup group, Position position) {
         try {
             PartitionView view = group.machine().partition(position.partition);
@@ -129,26 +131,37 @@ record UnreadTimeLookup(
                 return GroupLag.UNKNOWN;
             }
             long offset = Math.max(view.start(), position.offset);
+            boolean hasSkippedEvicted = false;
             for (int skipped = 0; ; skipped++) {
                 List<BatchLocation> batches = view.batches(offset, view.end(), 0);
                 if (batches.isEmpty()) {
-                    return NOTHING_UNREAD;
+                    return hasSkippedEvicted ? GroupLag.UNKNOWN : NOTHING_UNREAD;
                 }
                 BatchLocation batch = batches.getFirst();
-                if (skipped == MAX_SKIPPED_MARKERS || !isMarker(group, batch)) {
+                offset = batch.lastOffset() + 1;
+                List<AbortedTransactionEntry> aborted =
+                        view.abortedBetween(batch.baseOffset(), offset);
+                if (skipped == MAX_SKIPPED_BATCHES
+                        || (batch.bytes() != MARKER_BYTES && aborted.isEmpty())) {
                     return batch.maxTimestampMs();
                 }
-                offset = batch.lastOffset() + 1;
+                if (batch.address() < group.machine().tier().localFrom(view.id())) {
+                    hasSkippedEvicted = true;
+                } else if (!isMarkerOrAborted(group, batch, aborted)) {
+                    return batch.maxTimestampMs();
+                }
             }
         } catch (IOException | RuntimeException deletedMeanwhile) {
             return GroupLag.UNKNOWN;
         }
     }
 
-    private static boolean isMarker(PartitionRaftGroup group, BatchLocation batch)
+    private static boolean isMarkerOrAborted(
+            PartitionRaftGroup group, BatchLocation batch, List<AbortedTransactionEntry> aborted)
             throws IOException {
-        return batch.bytes() == MARKER_BYTES
-                && BatchHeader.read(group.group().payloads().read(batch.address(), batch.bytes()))
-                        .isControl();
+        BatchHeader header =
+                BatchHeader.read(group.group().payloads().read(batch.address(), BatchHeader.BYTES));
+        return header.isControl()
+                || aborted.stream().anyMatch(each -> each.producerId() == header.producerId());
     }
 }
