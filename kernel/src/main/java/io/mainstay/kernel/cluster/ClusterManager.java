@@ -333,7 +333,7 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Peers must present a certificate of the cluster.
     private synchronized void listen(String own) throws IOException {
-        InetSocketAddress bind = PeerAddressBook.bindAddress(own);
+        InetSocketAddress bind = PeerAddressBook.bindAddress(own, seedNodes != null);
         if (!bind.equals(listening)) {
             link.listen(bind);
             listening = bind;

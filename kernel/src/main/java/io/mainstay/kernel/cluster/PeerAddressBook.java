@@ -3,11 +3,14 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.platform.Disk;
 
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -124,9 +127,22 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
     }
 
     /// Returns the address itself if it is loopback, otherwise its port on all interfaces.
-    static InetSocketAddress bindAddress(String own) throws IOException {
+    ///
+    /// @param mayBeUnpublished whether a name that does not resolve yet is accepted. Kubernetes
+    ///     publishes a pod's name only after the pod has started.
+    static InetSocketAddress bindAddress(String own, boolean mayBeUnpublished) throws IOException {
         InetSocketAddress wanted = parseAddress(own);
-        InetAddress address = InetAddress.getByName(wanted.getHostString());
+        InetAddress address;
+        try {
+            address = InetAddress.getByName(wanted.getHostString());
+        } catch (UnknownHostException e) {
+            if (!mayBeUnpublished) {
+                throw e;
+            }
+            LoggerFactory.getLogger(PeerAddressBook.class)
+                    .warn("This node's cluster.address does not resolve yet: {}", own);
+            return new InetSocketAddress(wanted.getPort());
+        }
         return address.isLoopbackAddress()
                 ? new InetSocketAddress(address, wanted.getPort())
                 : new InetSocketAddress(wanted.getPort());
