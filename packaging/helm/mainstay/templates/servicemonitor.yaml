@@ -18,6 +18,9 @@ spec:
       # A pod keeps its name across restarts, but not its address.
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+      # The dashboard of kafka_exporter expects the whole cluster under one instance.
+      metricRelabelings:
+        - {sourceLabels: [__name__], regex: "kafka_.*", targetLabel: instance, replacement: {{ .Release.Name | quote }}}
 {{- if (.Values.tls).secret }}
       scheme: https
       tlsConfig:

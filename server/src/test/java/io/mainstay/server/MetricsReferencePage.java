@@ -75,7 +75,8 @@ final class MetricsReferencePage {
 
                 The admin port serves these for the first tree. All but `zk_up` and `zk_server_leader` also exist without the prefix,
                 as in ZooKeeper's Prometheus provider. A cluster adds `zk_quorum_size`, and its leader `zk_learners`, `zk_followers`,
-                `zk_synced_followers` and `zk_synced_observers`.
+                `zk_synced_followers`, `zk_synced_observers` and `zk_leader_uptime`. The `jvm_*` names of ZooKeeper's dashboard are
+        served too, except `jvm_pause_time_ms`.
 
                 %s
                 ## RabbitMQ-compatible metrics

@@ -7,10 +7,18 @@ public interface TreeQuorums {
     /// Returns the state of the tree with that number, see [CoordinationTrees].
     Quorum of(int tree);
 
-    /// The last two counts are known on the leader only.
+    /// The counts of followers and observers are known on the leader only.
     ///
     /// @param voters voting members, including the leader
     /// @param syncedFollowers other voters that are fetching the log
     /// @param syncedObservers members without a vote that are fetching the log
-    record Quorum(int voters, int syncedFollowers, int syncedObservers) {}
+    /// @param appended entries in this node's log since the group was created
+    /// @param committed those of them that are committed
+    record Quorum(
+            int voters,
+            int syncedFollowers,
+            int syncedObservers,
+            int term,
+            long appended,
+            long committed) {}
 }

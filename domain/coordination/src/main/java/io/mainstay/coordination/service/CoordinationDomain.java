@@ -223,10 +223,17 @@ public final class CoordinationDomain implements Domain {
 
     private static TreeQuorums.Quorum quorum(RaftGroups groups, int tree) {
         int id = GroupKind.SERVICES.id(tree);
-        List<Integer> voters = groups.group(id).status().voters();
+        var status = groups.group(id).status();
+        List<Integer> voters = status.voters();
         Set<Integer> fetching = groups.followers(id);
         int followers = (int) fetching.stream().filter(voters::contains).count();
-        return new TreeQuorums.Quorum(voters.size(), followers, fetching.size() - followers);
+        return new TreeQuorums.Quorum(
+                voters.size(),
+                followers,
+                fetching.size() - followers,
+                status.term(),
+                status.endOffset(),
+                status.highWatermark());
     }
 
     private SortedMap<Integer, EnsembleMember> nodes() {

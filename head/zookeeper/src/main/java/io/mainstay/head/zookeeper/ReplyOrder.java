@@ -42,7 +42,7 @@ final class ReplyOrder {
     interface Sender {
 
         /// @param latencyNanos the time since the request arrived
-        void send(ByteBuf response, long latencyNanos);
+        void send(ByteBuf response, long latencyNanos, boolean isWrite);
     }
 
     /// @param isWritable whether the client is consuming its responses; if not, reads wait for a
@@ -98,7 +98,7 @@ final class ReplyOrder {
     /// @param response executes the read once all earlier requests have completed
     void submitRead(Supplier<ByteBuf> response) {
         if (requests.isEmpty()) {
-            sender.send(response.get(), 0);
+            sender.send(response.get(), 0, false);
         } else {
             add(new PendingRequest(clock.nanoTime(), false, response, null));
         }
@@ -157,7 +157,7 @@ final class ReplyOrder {
         requests.remove();
         exclusive = first == exclusive ? null : exclusive;
         if (first.reply.isReadable()) {
-            sender.send(first.reply, clock.nanoTime() - first.receivedNanos);
+            sender.send(first.reply, clock.nanoTime() - first.receivedNanos, first.bytes > 0);
         }
         return true;
     }

@@ -324,6 +324,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     private void handleFrame(ByteBuf frame) {
+        stats.recordReceivedBytes(Integer.BYTES + frame.readableBytes());
         try {
             if (session != null) {
                 requestHandler().handle(frame);
@@ -418,6 +419,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     /// Sends a response, preceded by the events of earlier changes.
     void send(ByteBuf response, long latencyNanos) {
+        send(response, latencyNanos, false);
+    }
+
+    private void send(ByteBuf response, long latencyNanos, boolean isWrite) {
         long zxid = ZooKeeperReplyEncoder.zxid(response);
         if (zxid == ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME) {
             // A write whose response is still pending may have a lower zxid than the tree.
@@ -430,7 +435,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
         inbox.drainUpTo(zxid);
         stats.recordResponse(
-                zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs());
+                zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs(), isWrite);
         write(response);
     }
 

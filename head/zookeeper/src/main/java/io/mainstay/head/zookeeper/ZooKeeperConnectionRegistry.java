@@ -13,10 +13,12 @@ final class ZooKeeperConnectionRegistry {
     private final Map<ZooKeeperConnection, Boolean> open = new ConcurrentHashMap<>();
     private final Map<Long, ZooKeeperConnection> bySession = new ConcurrentHashMap<>();
 
-    /// The number of connections per address. Guarded by this object, as is the next field.
+    /// The number of connections per address. Guarded by this object, as are the next fields.
     private final Map<String, Integer> byAddress = new HashMap<>();
 
     private final ZooKeeperConnectionStats closedConnectionStats = new ZooKeeperConnectionStats();
+    private long opened;
+    private long rejected;
 
     /// @param maxPerAddress the max number of connections from one address
     ZooKeeperConnectionRegistry(int maxPerAddress) {
@@ -26,7 +28,21 @@ final class ZooKeeperConnectionRegistry {
     /// Registers a new connection. Returns false if its address has too many.
     synchronized boolean register(ZooKeeperConnection connection, String address) {
         open.put(connection, true);
-        return byAddress.merge(address, 1, Integer::sum) <= maxPerAddress;
+        boolean isAccepted = byAddress.merge(address, 1, Integer::sum) <= maxPerAddress;
+        opened++;
+        rejected += isAccepted ? 0 : 1;
+        return isAccepted;
+    }
+
+    /// Returns the totals that only Prometheus reads, under ZooKeeper's names.
+    synchronized Map<String, Long> connectionTotals() {
+        return Map.of(
+                "connection_request_count",
+                opened,
+                "connection_rejected",
+                rejected,
+                "connection_drop_count",
+                opened - open.size());
     }
 
     synchronized void unregister(ZooKeeperConnection connection, String address) {

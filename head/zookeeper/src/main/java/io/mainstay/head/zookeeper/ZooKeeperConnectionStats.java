@@ -1,5 +1,6 @@
 package io.mainstay.head.zookeeper;
 
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Packet counts and latencies of one connection, or the sum over all connections. Only the
@@ -18,8 +19,13 @@ final class ZooKeeperConnectionStats {
     private static final int LAST_XID = 9;
     private static final int LAST_ZXID = 10;
     private static final int LAST_AT = 11;
+    private static final int RECEIVED_BYTES = 12;
+    private static final int READS = 13;
+    private static final int READ_LATENCY_SUM = 14;
+    private static final int WRITES = 15;
+    private static final int WRITE_LATENCY_SUM = 16;
 
-    private final AtomicLongArray values = new AtomicLongArray(12);
+    private final AtomicLongArray values = new AtomicLongArray(17);
 
     private long get(int index) {
         return values.getOpaque(index);
@@ -39,12 +45,18 @@ final class ZooKeeperConnectionStats {
         }
     }
 
+    void recordReceivedBytes(int bytes) {
+        add(RECEIVED_BYTES, bytes);
+    }
+
     void recordSent() {
         add(SENT, 1);
     }
 
     /// @param latencyMs the time since the request arrived
-    void recordResponse(long zxid, long latencyMs, long atMs) {
+    void recordResponse(long zxid, long latencyMs, long atMs, boolean isWrite) {
+        add(isWrite ? WRITES : READS, 1);
+        add(isWrite ? WRITE_LATENCY_SUM : READ_LATENCY_SUM, latencyMs);
         if (get(RESPONSES) == 0 || latencyMs < get(LATENCY_MIN)) {
             values.setOpaque(LATENCY_MIN, latencyMs);
         }
@@ -67,7 +79,19 @@ final class ZooKeeperConnectionStats {
             values.setOpaque(
                     LATENCY_MIN, get(RESPONSES) == 0 ? min : Math.min(min, get(LATENCY_MIN)));
         }
-        for (int index : new int[] {RECEIVED, SENT, OUTSTANDING, RESPONSES, LATENCY_SUM}) {
+        for (int index :
+                new int[] {
+                    RECEIVED,
+                    SENT,
+                    OUTSTANDING,
+                    RESPONSES,
+                    LATENCY_SUM,
+                    RECEIVED_BYTES,
+                    READS,
+                    READ_LATENCY_SUM,
+                    WRITES,
+                    WRITE_LATENCY_SUM
+                }) {
             add(index, other.get(index));
         }
         values.setOpaque(LATENCY_MAX, Math.max(other.get(LATENCY_MAX), get(LATENCY_MAX)));
@@ -94,6 +118,21 @@ final class ZooKeeperConnectionStats {
     /// Returns the number of outstanding requests.
     long outstanding() {
         return get(OUTSTANDING);
+    }
+
+    /// Returns the totals that only Prometheus reads, under ZooKeeper's names.
+    Map<String, Long> requestTotals() {
+        return Map.of(
+                "bytes_received_count",
+                get(RECEIVED_BYTES),
+                "readlatency_count",
+                get(READS),
+                "readlatency_sum",
+                get(READ_LATENCY_SUM),
+                "updatelatency_count",
+                get(WRITES),
+                "updatelatency_sum",
+                get(WRITE_LATENCY_SUM));
     }
 
     long minLatencyMs() {

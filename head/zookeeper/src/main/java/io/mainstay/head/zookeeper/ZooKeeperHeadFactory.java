@@ -17,6 +17,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
+import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.base.ZooKeeperAdminCommands;
@@ -247,9 +248,14 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             server.close();
             throw e;
         }
-        new ZooKeeperPrometheusMetrics(
-                        base.fourLetterCommands().serverStats(), context.platform().clock())
-                .register(context.meters());
+        TreeQuorums quorums = context.services().get(TreeQuorums.class);
+        ZooKeeperPrometheusMetrics metrics =
+                new ZooKeeperPrometheusMetrics(
+                        base.fourLetterCommands().serverStats(),
+                        () -> quorums.of(CoordinationTrees.DEFAULT_TREE),
+                        context.services().get(NodeStatus.class)::process,
+                        context.platform().clock());
+        metrics.register(context.meters());
         // With TLS, advertise no address: clients that follow it would switch to plain TCP.
         String advertisedPort = TLS.isEnabled(values) ? "" : PLAIN.id();
         ConfigZnodeUpdater config =
@@ -268,6 +274,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                                 () -> {
                                     config.update();
                                     all.forEach(head -> head.readOnlyMode().tick());
+                                    metrics.tick();
                                 }));
     }
 

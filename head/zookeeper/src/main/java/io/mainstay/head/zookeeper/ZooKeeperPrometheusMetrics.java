@@ -3,12 +3,15 @@ package io.mainstay.head.zookeeper;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.TreeQuorums.Quorum;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.platform.Clock;
 
 import java.util.Map;
+import java.util.function.Supplier;
 
-/// Exports the numbers of `mntr` twice: under the plain names of ZooKeeper's Prometheus provider,
-/// and with the prefix `zk_` of the exporters that read `mntr`. Thread-safe.
+/// Exports the metrics of ZooKeeper's dashboards twice: under the plain names of its Prometheus
+/// provider, and with the prefix `zk_` of the exporters that read `mntr`. Thread-safe.
 final class ZooKeeperPrometheusMetrics {
 
     private static final Map<String, String> HELP =
@@ -29,6 +32,30 @@ final class ZooKeeperPrometheusMetrics {
                     Map.entry("uptime", "Uptime of the process, in milliseconds"),
                     Map.entry("open_file_descriptor_count", "Open file descriptors"),
                     Map.entry("max_file_descriptor_count", "Limit of open file descriptors"),
+                    Map.entry("bytes_received_count", "Bytes of ZooKeeper requests"),
+                    Map.entry("readlatency_count", "ZooKeeper requests other than writes"),
+                    Map.entry(
+                            "readlatency_sum",
+                            "Total time that requests other than writes waited, in milliseconds"),
+                    Map.entry("updatelatency_count", "ZooKeeper writes"),
+                    Map.entry(
+                            "updatelatency_sum",
+                            "Total latency of ZooKeeper writes, in milliseconds"),
+                    Map.entry("connection_request_count", "Opened ZooKeeper connections"),
+                    Map.entry(
+                            "connection_rejected",
+                            "Connections above zookeeper.max-connections-per-address"),
+                    Map.entry("connection_drop_count", "Closed ZooKeeper connections"),
+                    Map.entry("fsynctime_count", "Syncs of the node's journal"),
+                    Map.entry(
+                            "fsynctime_sum", "Total time of the journal's syncs, in milliseconds"),
+                    Map.entry("proposal_count", "Entries appended in the tree's raft group"),
+                    Map.entry("commit_count", "Entries committed in the tree's raft group"),
+                    Map.entry(
+                            "election_time_count", "Elections in the tree's raft group: its term"),
+                    Map.entry(
+                            "leader_uptime",
+                            "Time for which this node has led the tree, in milliseconds"),
                     Map.entry("quorum_size", "Voters of the tree's raft group"),
                     Map.entry("learners", "In-sync followers and observers"),
                     Map.entry("followers", "In-sync followers and observers"),
@@ -39,18 +66,29 @@ final class ZooKeeperPrometheusMetrics {
     private static final long MAX_AGE_NANOS = 500_000_000;
 
     private final ZooKeeperServerStats stats;
+    private final Supplier<Quorum> quorum;
+    private final Supplier<ProcessStats> process;
     private final Clock clock;
 
     // Guarded by `this`.
     private Map<String, Object> sample = Map.of();
     private long sampledNanos;
+    private int ledTerm = -1;
+    private long leaderSinceNanos;
 
-    ZooKeeperPrometheusMetrics(ZooKeeperServerStats stats, Clock clock) {
+    ZooKeeperPrometheusMetrics(
+            ZooKeeperServerStats stats,
+            Supplier<Quorum> quorum,
+            Supplier<ProcessStats> process,
+            Clock clock) {
+        this.quorum = quorum;
+        this.process = process;
         this.stats = stats;
         this.clock = clock;
     }
 
     void register(MetricRegistry meters) {
+        ZooKeeperJvmMetrics.register(meters);
         HELP.forEach(
                 (name, help) -> {
                     MetricRegistry.Family<Number> family =
@@ -72,9 +110,36 @@ final class ZooKeeperPrometheusMetrics {
 
     private synchronized Map<String, Object> recentSample() {
         if (sample.isEmpty() || clock.nanoTime() - sampledNanos > MAX_AGE_NANOS) {
-            sample = stats.monitor();
+            sample = takeSample();
             sampledNanos = clock.nanoTime();
         }
         return sample;
+    }
+
+    /// Notes when this node becomes the leader.
+    synchronized void tick() {
+        int term =
+                stats.coordination().mode() == Coordination.Mode.LEADER ? quorum.get().term() : -1;
+        if (term != ledTerm) {
+            ledTerm = term;
+            leaderSinceNanos = clock.nanoTime();
+        }
+    }
+
+    private Map<String, Object> takeSample() {
+        Map<String, Object> values = stats.monitor();
+        values.putAll(stats.clients().totalStats().requestTotals());
+        values.putAll(stats.clients().connectionTotals());
+        ProcessStats node = process.get();
+        values.put("fsynctime_count", node.syncs());
+        values.put("fsynctime_sum", node.syncNanos() / 1e6);
+        Quorum group = quorum.get();
+        values.put("proposal_count", group.appended());
+        values.put("commit_count", group.committed());
+        values.put("election_time_count", group.term());
+        if (ledTerm >= 0) {
+            values.put("leader_uptime", (clock.nanoTime() - leaderSinceNanos) / 1_000_000);
+        }
+        return values;
     }
 }

@@ -25,7 +25,7 @@ class ReplyOrderTest {
                     new SimClock(0),
                     () -> writable,
                     _ -> mayWrite,
-                    (response, waited) -> sent.add((int) response.readByte()));
+                    (response, waited, _) -> sent.add((int) response.readByte()));
 
     private static ByteBuf response(int number) {
         return Unpooled.wrappedBuffer(new byte[] {(byte) number});
