@@ -28,6 +28,8 @@ nodeSelector: {}
 tolerations: []
 # local: a pod stays ready without a quorum, so that the registry stays available. quorum: it does not.
 readiness: local
+# Pause between the pods of a rolling update.
+minReadySeconds: 45
 clusterDomain: cluster.local
 
 tls:
@@ -48,7 +50,7 @@ serviceMonitor:
   caKey: ca.crt
   labels: {}
 
-# Additions to each pod, in Kubernetes' own syntax.
+# Additions to each pod, in Kubernetes' own syntax. A variable replaces the chart's variable of that name.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

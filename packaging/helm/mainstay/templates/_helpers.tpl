@@ -80,7 +80,18 @@ kafka-tls: 9093
 - {name: MAINSTAY_TLS_KEY, value: /etc/mainstay-tls/tls.key}
 - {name: MAINSTAY_TLS_REQUIRED, value: {{ include "mainstay.tlsRequired" . | quote }}}
 {{- end }}
-{{- with .Values.extraEnv }}
-{{ toYaml . }}
+{{- end }}
+
+{{/* Server-side apply rejects a duplicate name, so extraEnv replaces a variable in place. */}}
+{{- define "mainstay.mergedEnv" -}}
+{{- $all := concat (include "mainstay.env" . | fromYamlArray) (.Values.extraEnv | default list) }}
+{{- $byName := dict }}
+{{- $names := list }}
+{{- range $all }}
+{{- $_ := set $byName .name . }}
+{{- $names = append $names .name }}
+{{- end }}
+{{- range uniq $names }}
+- {{ get $byName . | toJson }}
 {{- end }}
 {{- end }}

@@ -2,6 +2,14 @@
 {{- $scheme := ternary "HTTP" "HTTPS" (empty (.Values.tls).secret) -}}
 {{- $antiAffinity := .Values.antiAffinity | default "preferred" -}}
 {{- $zoneSpread := .Values.zoneSpread | default "preferred" -}}
+{{- $isCluster := gt (int .Values.nodes) 1 -}}
+{{- if not (or .Values.clusterSecret .Values.existingSecret) -}}
+{{- if $isCluster -}}
+{{- fail "More than one node requires clusterSecret or existingSecret" -}}
+{{- else if gt (int (dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name))) 1 -}}
+{{- fail "This upgrade would shrink the cluster to one node and erase its secret: pass your values again, or add --reuse-values" -}}
+{{- end -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -12,6 +20,10 @@ spec:
   replicas: {{ .Values.nodes }}
   # Start the pods in parallel, because a cluster node is not ready until it has found the others.
   podManagementPolicy: Parallel
+{{- if $isCluster }}
+  # Before the next pod stops, DNS caches must drop this one's old address, and its replicas must catch up.
+  minReadySeconds: {{ ternary 45 .Values.minReadySeconds (kindIs "invalid" .Values.minReadySeconds) }}
+{{- end }}
   selector:
     matchLabels: {{ $labels }}
   template:
@@ -64,7 +76,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           env:
-            {{- include "mainstay.env" . | nindent 12 }}
+            {{- include "mainstay.mergedEnv" . | trim | nindent 12 }}
+{{- if and $isCluster (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
+          # The Service still sends new connections for a moment after a pod is deleted.
+          lifecycle: {preStop: {sleep: {seconds: 5}}}
+{{- end }}
           ports:
 {{- range $name, $port := include "mainstay.ports" . | fromYaml }}
             - {name: {{ $name }}, containerPort: {{ $port }}}

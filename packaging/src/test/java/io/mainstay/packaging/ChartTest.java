@@ -3,6 +3,8 @@ package io.mainstay.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -126,7 +130,8 @@ class ChartTest {
                         "--set",
                         "nodes=3,clusterSecret=0123456789abcdef0123,config=kafka.advertised-host: mine",
                         "--set",
-                        "tls=null,externalKafka=null,serviceMonitor=null,readiness=null,antiAffinity=null,zoneSpread=null");
+                        "tls=null,externalKafka=null,serviceMonitor=null,readiness=null,antiAffinity=null,zoneSpread=null,minReadySeconds=null,extraEnv=null");
+        assertThat(chart.statefulSet().getSpec().getMinReadySeconds()).isEqualTo(45);
 
         assertThat(chart.all(Secret.class).getFirst().getStringData())
                 .containsEntry("cluster", "0123456789abcdef0123");
@@ -139,11 +144,62 @@ class ChartTest {
     }
 
     @Test
+    void extraEnvReplacesAVariableOfTheChart() throws IOException {
+        RenderedChart chart =
+                RenderedChart.production(
+                        directory, "extraEnv[0].name=MAINSTAY_JAVA_OPTS,extraEnv[0].value=-Xmx1g");
+        assertThat(chart.container().getEnv())
+                .filteredOn("name", "MAINSTAY_JAVA_OPTS")
+                .extracting(EnvVar::getValue)
+                .containsExactly("-Xmx1g");
+    }
+
+    @Test
+    void upgradeThatOmitsTheValuesOfAClusterIsRejected() throws IOException {
+        Map<String, String> objects =
+                Map.of(
+                        "/apis/apps/v1",
+                                "{'resources': [{'name': 'statefulsets', 'kind': 'StatefulSet', 'namespaced': true}]}",
+                        "/apis/apps/v1/namespaces/infra/statefulsets/try",
+                                "{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'spec': {'replicas': 3}}");
+        HttpServer api = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        api.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        String json =
+                                objects.getOrDefault(exchange.getRequestURI().getPath(), "{}");
+                        exchange.getResponseHeaders().set("Content-Type", "application/json");
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange.getResponseBody()
+                                .write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+                    }
+                });
+        RequiredTools.require("helm");
+        api.start();
+        try {
+            assertThatThrownBy(
+                            () ->
+                                    RenderedChart.of(
+                                            "try",
+                                            "--dry-run=server",
+                                            "--kubeconfig=/dev/null",
+                                            "--kube-apiserver=http://127.0.0.1:"
+                                                    + api.getAddress().getPort()))
+                    .hasMessageContaining("--reuse-values");
+        } finally {
+            api.stop(0);
+        }
+    }
+
+    @Test
     void valuesThatWouldBeIgnoredAreRejected() {
         RequiredTools.require("helm");
         Map.of(
                         "replicaCount=3",
                         "'replicaCount' not allowed|replicaCount is not allowed",
+                        "existingSecret=",
+                        "requires clusterSecret",
                         "clusterSecret=x",
                         "existingSecret cannot",
                         "config=kafka.listeners: A://:1",

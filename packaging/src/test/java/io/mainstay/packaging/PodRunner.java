@@ -42,7 +42,14 @@ record PodRunner(
         Map<String, Path> volumes = new HashMap<>();
         for (HasMetadata claim : chart.statefulSet().getSpec().getVolumeClaimTemplates()) {
             String volume = claim.getMetadata().getName();
-            volumes.put(volume, network.volume(volume + "-" + name, user));
+            // A provisioned file system belongs to root, and is writable through fsGroup.
+            Path files = network.volume(volume + "-" + name, 0);
+            Files.createDirectories(files.resolve("lost+found"));
+            Files.setAttribute(
+                    files,
+                    "unix:gid",
+                    chart.pod().getSpec().getSecurityContext().getFsGroup().intValue());
+            volumes.put(volume, Files.setAttribute(files, "unix:mode", 02775));
         }
         for (Volume volume : chart.pod().getSpec().getVolumes()) {
             Path files =
