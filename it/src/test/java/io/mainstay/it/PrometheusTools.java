@@ -3,9 +3,18 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mainstay.cli.CliJson;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Runs the programs of Debian's package `prometheus` from the `PATH`.
@@ -40,5 +49,54 @@ public final class PrometheusTools {
         // 3 reports style findings only.
         assertThat(process.waitFor()).as(output).isIn(0, 3);
         return output;
+    }
+
+    public static List<String> dashboardQueries() throws IOException {
+        return CliJson.list(CliJson.parse(Files.readString(DASHBOARD)), "panels").stream()
+                .flatMap(panel -> CliJson.list(panel, "targets").stream())
+                .map(target -> String.valueOf(CliJson.member(target, "expr")))
+                .map(query -> query.replace("$instance", ".*").replace("$__rate_interval", "1m"))
+                .toList();
+    }
+
+    /// Scrapes the nodes as the manual describes, until each query has a result.
+    public static void awaitData(Path directory, List<String> targets, List<String> queries)
+            throws Exception {
+        Path config =
+                Files.writeString(
+                        directory.resolve("prometheus.yml"),
+                        """
+                        scrape_configs:
+                          - job_name: mainstay
+                            scrape_interval: 2s
+                            static_configs: [{targets: %s}]
+                            metric_relabel_configs:
+                              - {source_labels: [__name__], regex: "kafka_.*", target_label: instance, replacement: mainstay}
+                        """
+                                .formatted(CliJson.write(targets)));
+        String address = "127.0.0.1:" + ReservedPorts.reserve();
+        Process prometheus =
+                start(
+                        new ProcessBuilder(
+                                        "prometheus",
+                                        "--config.file=" + config,
+                                        "--storage.tsdb.path=" + directory.resolve("tsdb"),
+                                        "--web.listen-address=" + address)
+                                .redirectOutput(directory.resolve("prometheus.log").toFile()));
+        try {
+            for (String query : queries) {
+                String url =
+                        "http://"
+                                + address
+                                + "/api/v1/query?query="
+                                + URLEncoder.encode(query, StandardCharsets.UTF_8);
+                Conditions.await(
+                        query,
+                        Duration.ofMinutes(1),
+                        () -> TestHttp.get(url).body().contains("\"value\":"));
+            }
+        } finally {
+            prometheus.destroyForcibly().waitFor();
+        }
     }
 }

@@ -12,7 +12,6 @@ import io.mainstay.it.InProcessCli;
 import io.mainstay.it.PrometheusTools;
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -30,11 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -386,16 +385,8 @@ class ClusterMonitoringTest {
                     assertThat(series(all, "zk_server_leader", "").getSum()).isEqualTo(1);
                     for (String latency :
                             List.of("raft_commit", "raft_replication", "journal_fsync")) {
-                        assertThat(
-                                        series(
-                                                        all,
-                                                        "mainstay_"
-                                                                + latency
-                                                                + "_duration_seconds_count",
-                                                        "")
-                                                .getSum())
-                                .as(latency)
-                                .isPositive();
+                        String name = "mainstay_" + latency + "_duration_seconds_count";
+                        assertThat(series(all, name, "").getSum()).as(name).isPositive();
                     }
                 });
     }
@@ -537,53 +528,12 @@ class ClusterMonitoringTest {
                 cluster.running().stream()
                         .map(node -> URI.create(node.httpUrl()).getAuthority())
                         .toList();
-        Object job =
-                Map.of(
-                        "job_name",
-                        "mainstay",
-                        "scrape_interval",
-                        "2s",
-                        "static_configs",
-                        List.of(Map.of("targets", targets)));
-        Path config =
-                Files.writeString(
-                        directory.resolve("prometheus.yml"),
-                        CliJson.write(Map.of("scrape_configs", List.of(job))));
-        String address = "127.0.0.1:" + ReservedPorts.reserve();
-        Process prometheus =
-                PrometheusTools.start(
-                        new ProcessBuilder(
-                                        "prometheus",
-                                        "--config.file=" + config,
-                                        "--storage.tsdb.path=" + directory.resolve("tsdb"),
-                                        "--web.listen-address=" + address)
-                                .redirectOutput(directory.resolve("prometheus.log").toFile()));
-        try {
-            List<?> queries =
-                    CliJson.list(
-                                    CliJson.parse(Files.readString(PrometheusTools.DASHBOARD)),
-                                    "panels")
-                            .stream()
-                            .flatMap(panel -> CliJson.list(panel, "targets").stream())
-                            .toList();
-            assertThat(queries).hasSizeGreaterThan(50);
-            for (String template : rows(queries, "expr")) {
-                String query =
-                        template.replace("$instance", ".*").replace("$__rate_interval", "1m");
-                String url =
-                        "http://"
-                                + address
-                                + "/api/v1/query?query="
-                                + URLEncoder.encode(query, StandardCharsets.UTF_8);
-                eventually(
-                        () ->
-                                assertThat(TestHttp.get(url).body())
-                                        .as(query)
-                                        .contains("\"value\":"));
-            }
-        } finally {
-            prometheus.destroyForcibly().waitFor();
-        }
+        List<String> queries = new ArrayList<>(PrometheusTools.dashboardQueries());
+        assertThat(queries).hasSizeGreaterThan(50);
+        queries.add(
+                "sum(kafka_topic_partition_current_offset{instance='mainstay',topic='orders'}) == 18");
+        queries.add("count(leader_uptime) == 1");
+        PrometheusTools.awaitData(directory, targets, queries);
     }
 
     @Test
