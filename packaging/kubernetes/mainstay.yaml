@@ -113,13 +113,10 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           env:
-            - name: MAINSTAY_NODE_ID
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: MAINSTAY_NEW_PASSWORD
-              valueFrom: {secretKeyRef: {name: "mainstay-first-user", key: password}}
-            - {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
-            # Direct buffers can use as much memory as the heap. A restarted pod has a new address, so DNS is cached briefly.
-            - {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
+            - {"name":"MAINSTAY_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}}
+            - {"name":"MAINSTAY_NEW_PASSWORD","valueFrom":{"secretKeyRef":{"key":"password","name":"mainstay-first-user"}}}
+            - {"name":"MAINSTAY_CONFIG","value":"/etc/mainstay/mainstay.yaml"}
+            - {"name":"MAINSTAY_JAVA_OPTS","value":"-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
           ports:
             - {name: amqp, containerPort: 5672}
             - {name: dtm, containerPort: 36789}

@@ -292,18 +292,13 @@ class ClusterMonitoringTest {
             assertThat(cli(node, "status", "--strict").exitCode()).isEqualTo(1);
         }
         eventually(
-                () ->
-                        assertThat(series(scrapeAll(), "mainstay_transactions_stuck", "").getSum())
-                                .isEqualTo(2));
-        eventually(
-                () ->
-                        assertThat(
-                                        series(
-                                                        scrapeAll(),
-                                                        "mainstay_problem",
-                                                        "circuit-breaker-open")
-                                                .getSum())
-                                .isEqualTo(1));
+                () -> {
+                    String all = scrapeAll();
+                    assertThat(series(all, "mainstay_transactions_stuck", "").getSum())
+                            .isEqualTo(2);
+                    assertThat(series(all, "mainstay_problem", "circuit-breaker-open").getSum())
+                            .isEqualTo(1);
+                });
     }
 
     @Test
@@ -355,12 +350,10 @@ class ClusterMonitoringTest {
 
         produce("refunds", 1);
         eventually(
-                () ->
-                        assertThat(
-                                        Long.parseLong(
-                                                rows(items(cluster.node(2), path), "lagMs")
-                                                        .getFirst()))
-                                .isBetween(AGE_MS, 2 * AGE_MS));
+                () -> {
+                    String lagMs = rows(items(cluster.node(2), path), "lagMs").getFirst();
+                    assertThat(Long.parseLong(lagMs)).isBetween(AGE_MS, 2 * AGE_MS);
+                });
     }
 
     @Test
