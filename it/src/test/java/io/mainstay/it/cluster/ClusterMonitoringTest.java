@@ -284,7 +284,6 @@ class ClusterMonitoringTest {
                     () ->
                             assertThat(cli(node, "status").out())
                                     .contains(
-                                            "with problems",
                                             "'order-1'",
                                             "'order-2'",
                                             "mainstay transaction show",
@@ -307,7 +306,8 @@ class ClusterMonitoringTest {
             eventually(
                     () -> {
                         CliRunner.Result status = cli(node, "status", "--check");
-                        assertThat(status.out()).contains("'order-1'", "'payments'");
+                        assertThat(status.out())
+                                .contains("with problems", "'order-1'", "'payments'");
                         assertThat(status.exitCode()).as(status.out()).isZero();
                         assertThat(series(scrapeAll(), "mainstay_problems", "").getMax()).isZero();
                     });
