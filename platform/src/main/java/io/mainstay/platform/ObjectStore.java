@@ -5,7 +5,7 @@ import java.util.List;
 
 /// A bucket of an object store, such as S3. Thread-safe. Every call blocks, for a bounded time.
 ///
-/// A write that fails may still take effect, even much later.
+/// A timeout throws [java.io.InterruptedIOException]. A write that fails may still take effect, even much later.
 public interface ObjectStore {
 
     /// Creates or replaces an object atomically.

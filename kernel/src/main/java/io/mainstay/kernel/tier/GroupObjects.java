@@ -123,6 +123,11 @@ final class GroupObjects {
         }
     }
 
+    /// Fails unless the store still has a segment's object, in its full length.
+    void requirePresent(RemoteSegment segment) throws IOException {
+        store.get(segment.key(), segment.bytes() - 1L, 1);
+    }
+
     /// Deletes the garbage that no hold protects, and returns the keys that may be forgotten.
     ///
     /// @param garbage the time at which each key became garbage

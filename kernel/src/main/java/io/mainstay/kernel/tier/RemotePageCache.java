@@ -8,6 +8,7 @@ import io.mainstay.platform.ObjectStore;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Executor;
@@ -15,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Reads objects in pages, and keeps the most recently used ones. Thread-safe.
 ///
-/// It is also a circuit breaker. After a failed request, reads of uncached pages fail at once until
-/// a [#probe] succeeds, so that they do not each wait for a timeout.
+/// It is also a circuit breaker. After a timeout, reads of uncached pages fail at once until
+/// a [#probe] succeeds, so that they do not each wait for one. Other failures may concern a single object.
 final class RemotePageCache {
 
     private static final int PAGE_BYTES = 1 << 20;
@@ -122,10 +123,8 @@ final class RemotePageCache {
             byte[] content = store.get(key, position, length);
             stats.downloadedBytes.add(length);
             return content;
-        } catch (IOException e) {
-            if (!(e instanceof ObjectStore.MissingObjectException)) {
-                outage = new Outage(key, e);
-            }
+        } catch (InterruptedIOException e) {
+            outage = new Outage(key, e);
             throw e;
         }
     }

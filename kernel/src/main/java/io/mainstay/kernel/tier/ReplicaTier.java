@@ -96,7 +96,7 @@ record ReplicaTier(TieredStorage node, TierMachine catalog, int machine) impleme
                         // apply.
                         boolean mayBeEvicted =
                                 e instanceof PayloadReleasedException
-                                        && tier.node.isFollowerWithStore(group);
+                                        && tier.node.isTieredFollower(group, tier.catalog);
                         throw mayBeEvicted ? new RemoteReadException(e) : e;
                     }
                 }

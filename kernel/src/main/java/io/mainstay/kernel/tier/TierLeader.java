@@ -7,11 +7,13 @@ import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.Result;
+import io.mainstay.platform.ObjectStore;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +39,7 @@ final class TierLeader implements AutoCloseable {
     private static final int MAX_REVISITS = 256;
 
     private static final int MAX_DELETES = 256;
+    private static final int MAX_EVICTIONS = 64;
     private static final int MAX_BACKOFF_TICKS = 16;
     private static final long HELD_RETRY_MS = 60_000;
 
@@ -162,6 +165,16 @@ final class TierLeader implements AutoCloseable {
                 return;
             }
             ContentSource next = visit(owner);
+            List<RemoteSegment> due = dueForEviction(owner);
+            if (!due.isEmpty()) {
+                onUploadThread(
+                        "an eviction",
+                        () -> {
+                            evict(owner, due);
+                            onApplyThread(next == null ? this::step : () -> upload(owner, next));
+                        });
+                return;
+            }
             if (next != null) {
                 upload(owner, next);
                 return;
@@ -186,7 +199,7 @@ final class TierLeader implements AutoCloseable {
         }
     }
 
-    /// Retires and evicts what is due, and returns the owner's next upload, if any.
+    /// Retires what is due, and returns the owner's next upload, if any.
     private @Nullable ContentSource visit(OwnerId owner) {
         TieredMachine source =
                 Check.present(
@@ -210,7 +223,7 @@ final class TierLeader implements AutoCloseable {
         if (policy == null) {
             return null;
         }
-        evict(owner, segments, policy);
+
         return nextSegment(owner, source, policy, Math.max(lowest, segments.uploadedEnd()));
     }
 
@@ -221,19 +234,40 @@ final class TierLeader implements AutoCloseable {
                 .orElse(null);
     }
 
-    private void evict(OwnerId owner, OwnerSegments segments, TierPolicy policy) {
+    private List<RemoteSegment> dueForEviction(OwnerId owner) {
+        TierPolicy policy = node.policyOf(owner);
+        if (policy == null) {
+            return List.of();
+        }
+        OwnerSegments segments = catalog.segmentsOf(owner);
         long localBytes = segments.bytes() - segments.evictedBytes();
-        long end = 0;
+        List<RemoteSegment> due = new ArrayList<>();
         for (RemoteSegment segment : segments.after(segments.localFrom())) {
             localBytes -= segment.bytes();
             boolean isOld =
                     policy.localMs() >= 0
                             && group.timeMs() - segment.uploadedMs() >= policy.localMs();
             boolean isExcess = policy.localBytes() >= 0 && localBytes >= policy.localBytes();
-            if (!(isOld || isExcess) || objects.isForeign(segment.key())) {
+            if (!(isOld || isExcess)
+                    || objects.isForeign(segment.key())
+                    || due.size() == MAX_EVICTIONS) {
                 break;
             }
-            end = segment.end();
+            due.add(segment);
+        }
+        return due;
+    }
+
+    /// Evicts the leading segments that the store still has. Their upload may have been long ago, or to another bucket. Blocks.
+    private void evict(OwnerId owner, List<RemoteSegment> due) throws IOException {
+        long end = 0;
+        try {
+            for (RemoteSegment segment : due) {
+                objects.requirePresent(segment);
+                end = segment.end();
+            }
+        } catch (ObjectStore.MissingObjectException e) {
+            node.stats().onFailure("an eviction in raft group " + group.name(), e);
         }
         if (end > 0) {
             submit(new TierCommand.Evict(owner, end), _ -> {});

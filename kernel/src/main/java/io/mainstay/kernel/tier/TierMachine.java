@@ -114,9 +114,10 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
     @Override
     public void publish(long appliedOffset) {}
 
+    /// Any state proves that the cluster has the format level, even if this node does not know it yet.
     @Override
-    public boolean isUnused() {
-        return owners.isEmpty() && garbage.isEmpty() && reserved.isEmpty();
+    public boolean isInSnapshot(int formatLevel) {
+        return !owners.isEmpty() || !garbage.isEmpty() || !reserved.isEmpty();
     }
 
     @Override

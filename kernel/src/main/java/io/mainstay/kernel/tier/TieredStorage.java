@@ -53,6 +53,9 @@ public final class TieredStorage implements AutoCloseable {
                     .build();
     private final Executor reads;
 
+    /// Empty until uploads start.
+    private volatile String clusterId = "";
+
     /// Finds the policy of a partition or queue. Any thread.
     public interface PolicyLookup {
         /// Returns null if the owner's payloads are not to be uploaded.
@@ -121,6 +124,7 @@ public final class TieredStorage implements AutoCloseable {
     /// @param uploads each of its threads holds one segment in the heap
     public void startUploads(String cluster, Executor uploads) {
         ObjectStore target = Check.present(store, "no object store is configured");
+        clusterId = cluster;
         catalogs.onLeader(
                 term -> {
                     TierLeader leader =
@@ -159,6 +163,11 @@ public final class TieredStorage implements AutoCloseable {
                         "Segments that are only in the object store, of the raft groups that this node leads"),
                 () -> sumOfLeaders(OwnerSegments::evictedBytes));
         meters.gauge(
+                bytesMetric(
+                        "foreign",
+                        "Segments that are not yet copied after a restore, of the replicas on this node"),
+                this::foreignBytes);
+        meters.gauge(
                 bytesMetric("cache", "Heap used by cached pages of remote segments"),
                 () -> cache == null ? 0 : cache.bytes());
         meters.counter(
@@ -176,6 +185,17 @@ public final class TieredStorage implements AutoCloseable {
 
     private static MetricRegistry.Metric bytesMetric(String name, String description) {
         return MetricRegistry.Metric.of("mainstay.tier." + name, description).withUnit("bytes");
+    }
+
+    /// Includes followers, so that an election cannot make a restored cluster appear independent.
+    private long foreignBytes() {
+        String prefix = clusterId + "/";
+        return catalogs.locals().stream()
+                .flatMap(replica -> replica.machine().owners().values().stream())
+                .flatMap(segments -> segments.all().stream())
+                .filter(segment -> !segment.key().startsWith(prefix))
+                .mapToLong(RemoteSegment::bytes)
+                .sum();
     }
 
     private long sumOfLeaders(ToLongFunction<OwnerSegments> value) {
@@ -211,9 +231,10 @@ public final class TieredStorage implements AutoCloseable {
         }
     }
 
-    boolean isFollowerWithStore(RaftGroup group) {
+    boolean isTieredFollower(RaftGroup group, TierMachine catalog) {
         Replica<TierMachine, Boolean> replica = catalogs.local(group.id());
-        return store != null && (replica == null || !replica.isLeader());
+        return (store != null || !catalog.owners().isEmpty())
+                && (replica == null || !replica.isLeader());
     }
 
     @Nullable TierPolicy policyOf(OwnerId owner) {

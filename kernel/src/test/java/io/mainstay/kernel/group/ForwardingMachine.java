@@ -106,7 +106,10 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public boolean isUnused() {
-        return machine.isUnused();
+    public boolean isInSnapshot(int formatLevel) {
+        // A subclass may have another id.
+        return id() == machine.id()
+                ? machine.isInSnapshot(formatLevel)
+                : StateMachine.super.isInSnapshot(formatLevel);
     }
 }

@@ -54,10 +54,39 @@ class TierSimulationTest {
                 .contains("all readable: false");
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void aSegmentWhoseObjectIsLostStaysLocal() {
+        TierWorkload.Counts counts = new TierWorkload.Counts();
+        assertThat(
+                        SimulationRunner.firstFailure(
+                                1,
+                                4,
+                                TierSimulationTest::faults,
+                                () -> new TierWorkload(counts, LosingStore::new)))
+                .isNull();
+        assertThat(counts.remoteReads).isZero();
+    }
+
+    /// Loses each object after its verification.
+    private static final class LosingStore extends EchoingStore {
+        LosingStore(ObjectStore store) {
+            super(store);
+        }
+
+        @Override
+        public byte[] get(String key, long position, int length) throws IOException {
+            if (written.remove(key) == null) {
+                throw new MissingObjectException(key);
+            }
+            return store.get(key, position, length);
+        }
+    }
+
     /// Answers the read that follows a write from memory, which defeats the verification.
-    private static final class EchoingStore implements ObjectStore {
-        private final ObjectStore store;
-        private final Map<String, byte[]> written = new HashMap<>();
+    private static class EchoingStore implements ObjectStore {
+        final ObjectStore store;
+        final Map<String, byte[]> written = new HashMap<>();
 
         EchoingStore(ObjectStore store) {
             this.store = store;
@@ -71,6 +100,9 @@ class TierSimulationTest {
 
         @Override
         public byte[] get(String key, long position, int length) throws IOException {
+            if (length == 1) { // The check before an eviction.
+                return new byte[1];
+            }
             return written.containsKey(key)
                     ? written.remove(key)
                     : store.get(key, position, length);

@@ -3,6 +3,7 @@ package io.mainstay.platform.sim;
 import io.mainstay.platform.ObjectStore;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -71,7 +72,9 @@ public final class SimObjectStore implements ObjectStore {
 
     private void failSometimes() throws IOException {
         if (isFaulty()) {
-            throw new IOException("simulated object store failure");
+            throw faultRate >= 1
+                    ? new InterruptedIOException("simulated object store timeout")
+                    : new IOException("simulated object store failure");
         }
     }
 

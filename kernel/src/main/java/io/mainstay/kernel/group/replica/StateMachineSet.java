@@ -234,7 +234,7 @@ public final class StateMachineSet {
     private List<StateMachine<?, ?>> enabledMachines() {
         int supported = level.getAsInt();
         return byNumber.values().stream()
-                .filter(machine -> machine.id().since() <= supported && !machine.isUnused())
+                .filter(machine -> machine.isInSnapshot(supported))
                 .toList();
     }
 
