@@ -62,12 +62,12 @@ final class TieredData {
         return bytes;
     }
 
-    private static Map<String, Object> kafka(TestNode node) {
+    static Map<String, Object> kafka(TestNode node) {
         return Map.of(
                 "bootstrap.servers", "127.0.0.1:" + node.kafkaPort(), "max.request.size", 8 << 20);
     }
 
-    private static Connection amqp(TestNode node) throws Exception {
+    static Connection amqp(TestNode node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.MessageProperties;
+
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
@@ -34,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
@@ -252,6 +257,7 @@ class TieredStorageTest {
                     TIMEOUT,
                     () ->
                             metric(List.of(node), "tier_uploaded") >= 3 * TieredData.BYTES_EACH
+                                    && metric(List.of(node), "tier_foreign") == 0
                                     && keys("/holds/restore").isEmpty());
             assertThat(keys("/segments/")).containsAll(original);
             for (String key : original) {
@@ -261,6 +267,93 @@ class TieredStorageTest {
             TieredData.consume(node, "cold-queue");
             TieredData.consume(node, "cold-stream");
         }
+    }
+
+    @Test
+    void aStalledStoreDelaysOnlyEvictedRecords() throws Exception {
+
+        try (EmbeddedNode node =
+                        EmbeddedNode.start(
+                                directory.resolve("n"),
+                                settings("object-store.timeout-ms=600000"));
+                MixedTopicReaders readers = new MixedTopicReaders(node)) {
+            proxy.stall();
+            readers.readLocal();
+            proxy.resume();
+            readers.readEvicted();
+        }
+    }
+
+    @Test
+    void aStalledStoreDelaysOnlyEvictedMessagesOfAStream() throws Exception {
+        try (EmbeddedNode node =
+                        EmbeddedNode.start(
+                                directory.resolve("n"),
+                                settings("object-store.timeout-ms=600000"));
+                Connection connection = TieredData.amqp(node)) {
+            Channel channel = declareEvicted(node, connection, Map.of("x-queue-type", "stream"));
+            proxy.stall();
+            publishChunked(channel);
+            channel.basicQos(10);
+            List<Long> received = new CopyOnWriteArrayList<>();
+            for (long offset : new long[] {0, 0, 0, 1}) {
+                channel.basicConsume(
+                        "cold",
+                        false,
+                        Map.of("x-stream-offset", offset),
+                        (_, _) -> received.add(offset),
+                        _ -> {});
+            }
+            Conditions.await("the local message", TIMEOUT, () -> received.equals(List.of(1L)));
+            proxy.resume();
+            Conditions.await("all messages", TIMEOUT, () -> received.size() == 7);
+        }
+    }
+
+    @Test
+    void aPurgeUnblocksDeadLetteringAfterAnObjectIsLost() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("n"), settings());
+                Connection connection = TieredData.amqp(node)) {
+            Channel channel =
+                    declareEvicted(
+                            node,
+                            connection,
+                            Map.of(
+                                    "x-max-length",
+                                    1,
+                                    "x-dead-letter-exchange",
+                                    "",
+                                    "x-dead-letter-routing-key",
+                                    "dead"));
+            channel.queueDeclare("dead", true, false, false, null);
+            for (String key : keys("/segments/")) {
+                bucket.delete(key);
+            }
+            publishChunked(channel);
+            awaitFailures(List.of(node), 3);
+            assertThat(channel.queuePurge("cold").getMessageCount()).isEqualTo(2);
+            publishChunked(channel);
+            publishChunked(channel);
+            Conditions.await("a dead letter", TIMEOUT, () -> channel.messageCount("dead") == 1);
+        }
+    }
+
+    /// Declares the queue `cold` with one evicted message.
+    private static Channel declareEvicted(
+            TestNode node, Connection connection, Map<String, Object> arguments) throws Exception {
+        TieredData.putPolicy(node, TieredData.POLICY);
+        Channel channel = connection.createChannel();
+        channel.confirmSelect();
+        channel.queueDeclare("cold", true, false, false, arguments);
+        publishChunked(channel);
+        Conditions.await("eviction", TIMEOUT, () -> metric(List.of(node), "tier_evicted") > 0);
+        return channel;
+    }
+
+    /// A chunked message is never delivered from memory.
+    private static void publishChunked(Channel channel) throws Exception {
+        channel.basicPublish("", "cold", MessageProperties.PERSISTENT_BASIC, new byte[2 << 20]);
+        channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
     }
 
     @Test

@@ -175,17 +175,19 @@ public interface TopicStore {
     /// @param forClient whether the records go to a Kafka client. They may then be read lazily,
     ///     when their [pieces][StoredRecords#pieces] are copied, and end with a partial batch if
     ///     that read fails
+    /// @param localOnly whether evicted records are [ReadOutcome.Unavailable], without a request to the object store
     record ReadRequest(
             TopicView topic,
             int partition,
             long offset,
             int maxBytes,
             boolean committedOnly,
-            boolean forClient) {
+            boolean forClient,
+            boolean localOnly) {
 
         public ReadRequest(
                 TopicView topic, int partition, long offset, int maxBytes, boolean committedOnly) {
-            this(topic, partition, offset, maxBytes, committedOnly, false);
+            this(topic, partition, offset, maxBytes, committedOnly, false, false);
         }
     }
 

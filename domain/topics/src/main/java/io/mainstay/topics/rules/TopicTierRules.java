@@ -16,11 +16,6 @@ import java.util.TreeMap;
 /// Validates Kafka's topic settings for tiered storage, and translates them into a policy.
 public final class TopicTierRules {
 
-    private static final List<TopicSetting> REQUIRE_STORE =
-            List.of(
-                    TopicSetting.REMOTE_STORAGE_ENABLE,
-                    TopicSetting.LOCAL_RETENTION_MS,
-                    TopicSetting.LOCAL_RETENTION_BYTES);
     private static final List<TopicSetting> UNSUPPORTED =
             List.of(
                     TopicSetting.REMOTE_COPY_LAG_BYTES,
@@ -66,17 +61,14 @@ public final class TopicTierRules {
 
     private static @Nullable String findError(
             Map<String, String> before, Map<String, String> after, Optional<String> unavailable) {
-        for (TopicSetting setting : REQUIRE_STORE) {
-            if (unavailable.isPresent()
-                    && isSet(after, setting)
-                    && !value(after, setting).equals(value(before, setting))) {
-                return setting.key() + " cannot be set: " + unavailable.get();
-            }
-        }
+
         boolean enabled = isSet(after, TopicSetting.REMOTE_STORAGE_ENABLE);
+        boolean wasEnabled = isSet(before, TopicSetting.REMOTE_STORAGE_ENABLE);
+        if (enabled && !wasEnabled && unavailable.isPresent()) {
+            return "remote.storage.enable cannot be set: " + unavailable.get();
+        }
         for (TopicSetting setting : UNSUPPORTED) {
-            if ((enabled || isSet(before, TopicSetting.REMOTE_STORAGE_ENABLE))
-                    && isSet(after, setting)) {
+            if ((enabled || wasEnabled) && isSet(after, setting)) {
                 return "%s is not supported for a tiered topic (allowed: %s)"
                         .formatted(setting.key(), setting.defaultValue());
             }

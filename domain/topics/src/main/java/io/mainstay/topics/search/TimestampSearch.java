@@ -1,6 +1,7 @@
 package io.mainstay.topics.search;
 
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
 import io.mainstay.topics.batch.RecordCursor;
@@ -32,6 +33,7 @@ public final class TimestampSearch {
 
     private final Supplier<@Nullable PartitionView> views;
     private final PayloadStore payloads;
+    private final PayloadTier tier;
     private final Executor worker;
     private final Clock clock;
     private final long startNanos;
@@ -52,8 +54,10 @@ public final class TimestampSearch {
     public TimestampSearch(
             Supplier<@Nullable PartitionView> views,
             PayloadStore payloads,
+            PayloadTier tier,
             Executor worker,
             Clock clock) {
+        this.tier = tier;
         this.views = views;
         this.payloads = payloads;
         this.worker = worker;
@@ -64,14 +68,15 @@ public final class TimestampSearch {
     /// Finds the first record whose timestamp is `timeMs` or later.
     public CompletableFuture<Optional<TimedOffset>> first(long timeMs) {
         minTimestamp = timeMs;
-        worker.execute(this::step);
+        worker.execute(() -> step(false));
         return result;
     }
 
     /// Finds the first record with the highest timestamp.
     public CompletableFuture<Optional<TimedOffset>> highest() {
         return CompletableFuture.supplyAsync(this::highestIndexed, worker)
-                .thenCompose(ms -> new TimestampSearch(views, payloads, worker, clock).first(ms))
+                .thenCompose(
+                        ms -> new TimestampSearch(views, payloads, tier, worker, clock).first(ms))
                 .thenCompose(
                         found -> {
                             if (found.isPresent()) {
@@ -88,7 +93,7 @@ public final class TimestampSearch {
         return newest == null ? 0 : Math.max(0, newest.maxTimestampMs());
     }
 
-    private void step() {
+    private void step(boolean onRemoteThread) {
         if (clock.nanoTime() - startNanos > TIMEOUT_NANOS) {
             result.completeExceptionally(new TimeoutException("Search by timestamp timed out"));
             return;
@@ -97,6 +102,13 @@ public final class TimestampSearch {
         try {
             BatchLocation location =
                     view == null ? null : view.firstBatchSince(minTimestamp, minOffset);
+            if (!onRemoteThread
+                    && view != null
+                    && location != null
+                    && location.address() < tier.localFrom(view.id())) {
+                tier.executeRemoteRead(() -> step(true));
+                return;
+            }
             if (view == null
                     || location == null
                     || scan(view, location, payloads.read(location.address(), location.bytes()))) {
@@ -110,7 +122,7 @@ public final class TimestampSearch {
                 return;
             }
         }
-        worker.execute(this::step);
+        worker.execute(() -> step(false));
     }
 
     /// Whether retention or compaction may have removed what was being read.

@@ -52,7 +52,7 @@ final class PartitionReader {
     private void readAsync(
             PartitionRaftGroup group,
             PartitionView view,
-            long offset,
+            TopicStore.ReadRequest request,
             Consumer<Exception> failed,
             Consumer<ReadOutcome> done,
             DiskRead diskRead) {
@@ -61,10 +61,12 @@ final class PartitionReader {
         workers.get(group.group().id() % workers.size())
                 .submit(
                         () -> {
-                            if (mayBeEvicted(view, offset, tier.localFrom(view.id()))) {
-                                tier.executeRemoteRead(read);
-                            } else {
+                            if (!mayBeEvicted(view, request.offset(), tier.localFrom(view.id()))) {
                                 read.run();
+                            } else if (request.localOnly()) {
+                                done.accept(new ReadOutcome.Unavailable("The records are evicted"));
+                            } else {
+                                tier.executeRemoteRead(read);
                             }
                         });
     }
@@ -146,7 +148,7 @@ final class PartitionReader {
         readAsync(
                 group,
                 view,
-                offset,
+                read,
                 cause -> failures.onFailure(read.topic(), read.partition(), cause),
                 done,
                 snapshot -> {

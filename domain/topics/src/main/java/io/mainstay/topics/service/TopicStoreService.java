@@ -7,7 +7,6 @@ import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
-import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
@@ -425,11 +424,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     private TimestampSearch timestampSearch(PartitionRaftGroup group, long partition) {
-        PayloadTier tier = group.machine().tier();
+
         return new TimestampSearch(
                 () -> group.machine().partition(partition),
                 group.payloads(partition),
-                tier.localFrom(partition) > 0 ? tier::executeRemoteRead : codecs::submit,
+                group.machine().tier(),
+                codecs::submit,
                 platform.clock());
     }
 

@@ -23,19 +23,18 @@ class TopicTierRulesTest {
     }
 
     @Test
-    void keysAreRejectedByNameWithoutAStore() {
-        Map.of(ENABLE, "True", "local.retention.ms", "5", "local.retention.bytes", "5")
-                .forEach(
-                        (key, value) -> {
-                            assertThat(rejection(Map.of(key, value), Optional.of("no store")))
-                                    .contains(key);
-                            assertThat(rejection(Map.of(key, value), Optional.empty())).isEmpty();
-                        });
-        assertThat(
-                        rejection(
-                                Map.of(ENABLE, "False", "local.retention.ms", "-2"),
-                                Optional.of("no store")))
-                .isEmpty();
+    void enablingIsRejectedByNameWithoutAStore() {
+        assertThat(rejection(Map.of(ENABLE, "True"), Optional.of("no store"))).contains(ENABLE);
+        assertThat(rejection(Map.of(ENABLE, "True"), Optional.empty())).isEmpty();
+    }
+
+    /// Kafka and release 0.2.0 accept them too.
+    @Test
+    void localLimitsOfAnUntieredTopicNeedNoStore() {
+        var settings =
+                Map.of(ENABLE, "False", "local.retention.ms", "5", "local.retention.bytes", "5");
+        assertThat(rejection(settings, Optional.of("no store"))).isEmpty();
+        assertThat(rejection(settings, Optional.empty())).isEmpty();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
@@ -102,7 +103,7 @@ class TimestampSearchTest {
     }
 
     private TimestampSearch search() {
-        return new TimestampSearch(this::view, payloads, Runnable::run, clock);
+        return new TimestampSearch(this::view, payloads, PayloadTier.NONE, Runnable::run, clock);
     }
 
     private Optional<TimedOffset> scan(List<Long> timestamps, long timeMs) {

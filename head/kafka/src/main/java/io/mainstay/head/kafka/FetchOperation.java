@@ -50,8 +50,12 @@ final class FetchOperation {
 
     private static final int MAX_WAIT_MS = 5 * 60_000;
 
+    /// An empty response waits at least this long for evicted records, as with Kafka's `remote.fetch.max.wait.ms`.
+    private static final int REMOTE_WAIT_MS = 500;
+
     private final FetchCall calls;
     private final KafkaCall call;
+    private final RemoteFetcher remote;
     private final FetchRequestData request;
     private final FetchSession session;
 
@@ -63,6 +67,12 @@ final class FetchOperation {
     private boolean failed;
     private boolean finished;
     private boolean waiting;
+
+    /// Whether the response has evicted records, which another pass would have to read again.
+    private boolean hasRemoteRecords;
+
+    private boolean isWaitExtended;
+
     private int bytes;
 
     /// The memory reserved for the response; 0 while no read is in progress.
@@ -84,6 +94,7 @@ final class FetchOperation {
             FetchCall calls, KafkaCall call, FetchRequestData request, FetchSession session) {
         this.calls = calls;
         this.call = call;
+        this.remote = call.caller().remoteFetcher(calls.responseMemory(), call.loop());
         this.request = request;
         this.session = session;
         this.fullResponse = request.sessionEpoch() <= FetchSession.INITIAL_EPOCH;
@@ -91,18 +102,21 @@ final class FetchOperation {
 
     void start() {
         if (request.maxWaitMs() > 0) {
-            timer =
-                    call.loop()
-                            .schedule(
-                                    this::onTimeout,
-                                    Math.min(request.maxWaitMs(), MAX_WAIT_MS),
-                                    TimeUnit.MILLISECONDS);
+            startTimer(Math.min(request.maxWaitMs(), MAX_WAIT_MS));
         }
         call.caller().setPendingCancel(this::cancel);
         readAll();
     }
 
+    private void startTimer(int waitMs) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer = call.loop().schedule(this::onTimeout, waitMs, TimeUnit.MILLISECONDS);
+    }
+
     private void readAll() {
+        remote.startPass();
         bytes = 0;
         maxBytes = calls.responseMemory().reserve(request.maxBytes());
         due =
@@ -127,20 +141,21 @@ final class FetchOperation {
             if (outcome == null) {
                 return;
             }
-            onReadOutcome(partition, outcome);
+            onReadOutcome(partition, read);
         }
         onAllRead();
     }
 
     private void onAsyncRead(CachedPartition partition, PendingRead read) {
         if (!finished) {
-            onReadOutcome(partition, read.outcome());
+            onReadOutcome(partition, read);
             readNext();
         }
     }
 
     /// The outcome of a read, which arrives either synchronously or on another thread.
     private static final class PendingRead {
+        private TopicStore.@Nullable ReadRequest request;
         private @Nullable ReadOutcome outcome;
         private @Nullable Runnable callback;
 
@@ -194,23 +209,28 @@ final class FetchOperation {
                             : new Found(position, StoredRecords.NONE, List.of()));
             return;
         }
-        calls.logs()
-                .read(
-                        new TopicStore.ReadRequest(
-                                topic,
-                                requested.partition(),
-                                requested.fetchOffset(),
-                                Math.min(remaining, requested.partitionMaxBytes()),
-                                isReadCommitted(),
-                                true),
-                        to::accept);
+        to.request =
+                new TopicStore.ReadRequest(
+                        topic,
+                        requested.partition(),
+                        requested.fetchOffset(),
+                        Math.min(remaining, requested.partitionMaxBytes()),
+                        isReadCommitted(),
+                        true,
+                        true);
+        calls.logs().read(to.request, to::accept);
     }
 
     private boolean isReadCommitted() {
         return request.isolationLevel() == 1;
     }
 
-    private void onReadOutcome(CachedPartition partition, ReadOutcome outcome) {
+    private void onReadOutcome(CachedPartition partition, PendingRead read) {
+        ReadOutcome outcome = read.outcome();
+        boolean isEvicted = outcome instanceof ReadOutcome.Unavailable;
+        if (isEvicted && read.request != null) {
+            outcome = remote.takeOrDefer(calls.logs(), read.request);
+        }
         FetchPartition requested = partition.request();
         PartitionData data =
                 new PartitionData()
@@ -250,7 +270,9 @@ final class FetchOperation {
         }
         PartitionResult result = new PartitionResult(data, validPosition);
         results.put(partition, result);
-        if (validPosition != null && !result.hasRecords() && maxBytes > bytes) {
+        if (isEvicted) {
+            hasRemoteRecords |= result.hasRecords();
+        } else if (validPosition != null && !result.hasRecords() && maxBytes > bytes) {
             session.markCaughtUp(partition);
         }
     }
@@ -285,19 +307,30 @@ final class FetchOperation {
     }
 
     private void onAllRead() {
+        remote.finishPass(calls.logs(), bytes >= maxBytes);
         // Under memory pressure the reservation may be smaller than the client's minimum.
         int minBytes = Math.min(request.minBytes(), Math.max(1, maxBytes / 2));
-        if (failed || bytes >= minBytes || timer == null || timer.isDone()) {
+        boolean awaitsRemote = bytes == 0 && remote.hasDeferred();
+        if (awaitsRemote
+                && !isWaitExtended
+                && (request.maxWaitMs() < REMOTE_WAIT_MS || minBytes <= 0)) {
+            isWaitExtended = true;
+            startTimer(REMOTE_WAIT_MS);
+        }
+        boolean hasEnough =
+                hasRemoteRecords || (!awaitsRemote && (isWaitExtended || bytes >= minBytes));
+        if (failed || hasEnough || timer == null || timer.isDone()) {
             respond();
             return;
         }
         releaseMemory();
         waiting = true;
         session.await(() -> call.loop().execute(this::onPartitionChanged));
+        remote.await(this::onPartitionChanged);
     }
 
     private void onPartitionChanged() {
-        if (!finished) {
+        if (!finished && waiting) {
             waiting = false;
             readAll();
         }
@@ -357,6 +390,7 @@ final class FetchOperation {
 
     private void cancel() {
         finished = true;
+        remote.stopWaiting();
         releaseMemory();
         session.stopWaiting();
         if (session.id() == 0) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSession;
@@ -30,6 +31,7 @@ final class KafkaClientState {
     private final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
     private @Nullable FetchSession fetchSession;
     private int lastFetchSessionId;
+    private @Nullable RemoteFetcher remoteFetcher;
     private final List<Runnable> closeListeners = new ArrayList<>();
 
     /// @param host the address of this node that the client connected to
@@ -93,6 +95,14 @@ final class KafkaClientState {
             fetchSession.close();
         }
         fetchSession = session;
+    }
+
+    RemoteFetcher remoteFetcher(ResponseMemory memory, ScheduledExecutorService loop) {
+        if (remoteFetcher == null) {
+            remoteFetcher = new RemoteFetcher(memory, loop);
+            closeListeners.add(remoteFetcher::close);
+        }
+        return remoteFetcher;
     }
 
     int nextFetchSessionId() {

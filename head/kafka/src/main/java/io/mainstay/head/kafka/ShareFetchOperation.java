@@ -38,6 +38,7 @@ final class ShareFetchOperation {
 
     private final ShareCalls calls;
     private final KafkaCall call;
+    private final RemoteFetcher remote;
     private final KafkaPermissions permissions;
     private final ShareFetchRequestData request;
     private final ShareSession.Key key;
@@ -70,6 +71,7 @@ final class ShareFetchOperation {
             ShareSession session) {
         this.calls = calls;
         this.call = call;
+        this.remote = call.caller().remoteFetcher(calls.responseMemory(), call.loop());
         this.permissions = permissions;
         this.request = request;
         this.key = key;
@@ -146,6 +148,7 @@ final class ShareFetchOperation {
     }
 
     private void readAll() {
+        remote.startPass();
         partitions = session.rotate();
         nextIndex = 0;
         awaitChange = false;
@@ -183,27 +186,28 @@ final class ShareFetchOperation {
                 continue;
             }
             CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
-            calls.logs()
-                    .read(
-                            new TopicStore.ReadRequest(
-                                    topic,
-                                    part.partition(),
-                                    from,
-                                    remainingBytes(),
-                                    calls.shares().isReadCommitted(key.group())),
-                            read::complete);
+            TopicStore.ReadRequest local =
+                    new TopicStore.ReadRequest(
+                            topic,
+                            part.partition(),
+                            from,
+                            remainingBytes(),
+                            calls.shares().isReadCommitted(key.group()),
+                            false,
+                            true);
+            calls.logs().read(local, read::complete);
             if (!read.isDone()) {
                 read.thenAccept(
                         outcome ->
                                 call.loop()
                                         .execute(
                                                 () -> {
-                                                    acquireRecords(part, topic, from, outcome);
+                                                    onRead(part, local, outcome);
                                                     readNext();
                                                 }));
                 return;
             }
-            acquireRecords(part, topic, from, read.join());
+            onRead(part, local, read.join());
         }
         if (!finished) {
             onAllRead();
@@ -212,6 +216,17 @@ final class ShareFetchOperation {
 
     private int remainingBytes() {
         return maxBytes - bytes;
+    }
+
+    private void onRead(
+            ShareSession.Partition part, TopicStore.ReadRequest read, ReadOutcome local) {
+        acquireRecords(
+                part,
+                read.topic(),
+                read.offset(),
+                local instanceof ReadOutcome.Unavailable
+                        ? remote.takeOrDefer(calls.logs(), read)
+                        : local);
     }
 
     private void acquireRecords(
@@ -255,6 +270,7 @@ final class ShareFetchOperation {
     }
 
     private void onAllRead() {
+        remote.finishPass(calls.logs(), nextIndex < partitions.size());
         if (failed || records > 0 || timer == null || timer.isDone()) {
             respond();
             return;
@@ -274,6 +290,7 @@ final class ShareFetchOperation {
         }
         watches.add(calls.logs().watch(watched, wake));
         watches.add(calls.shares().watch(watched, wake));
+        remote.await(wake);
         // Catch records that arrived between reading and watching.
         for (ShareSession.Partition part :
                 awaitChange ? List.<ShareSession.Partition>of() : partitions) {
@@ -319,6 +336,7 @@ final class ShareFetchOperation {
 
     private void cancel() {
         finished = true;
+        remote.stopWaiting();
         releaseMemory();
         unwatch();
         if (timer != null) {

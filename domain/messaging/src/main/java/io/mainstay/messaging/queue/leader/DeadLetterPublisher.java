@@ -15,6 +15,7 @@ import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.RejectedMessage;
@@ -51,6 +52,9 @@ final class DeadLetterPublisher {
     private final ArrayDeque<PendingDeadLetter> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean loading;
+
+    /// Whether the last read failed in the object store.
+    private boolean stalled;
 
     /// The dead letters in flight that have an original to settle.
     private int originalsInFlight;
@@ -112,6 +116,27 @@ final class DeadLetterPublisher {
         }
     }
 
+    /// Removes the evicted messages if one cannot be read, and returns their sequences. A lost object would otherwise block all later dead letters.
+    List<Long> removeStalled() {
+        if (!stalled) {
+            return List.of();
+        }
+        stalled = false;
+        List<Long> removed =
+                waiting.stream().filter(this::isRemote).map(PendingDeadLetter::sequence).toList();
+        waiting.removeIf(this::isRemote);
+        return removed;
+    }
+
+    private boolean isRemote(PendingDeadLetter item) {
+        if (item.rejected != null) {
+            return false;
+        }
+        QueueEntry entry = queue.entry(item.sequence);
+        MessageLoader loader = dispatcher.messageLoader();
+        return loader.isRemote(queue.view.id(), entry, loader.chunksOf(entry));
+    }
+
     void drain() {
         if (queue.isClosed()) {
             waiting.clear();
@@ -129,9 +154,7 @@ final class DeadLetterPublisher {
                                 : rejected.chunks();
                 dispatcher
                         .messageLoader()
-                        .executeRead(
-                                dispatcher.messageLoader().isRemote(queue.view.id(), entry, chunks),
-                                () -> load(next, entry, chunks));
+                        .executeRead(isRemote(next), () -> load(next, entry, chunks));
                 return;
             }
             waiting.remove(next);
@@ -150,6 +173,7 @@ final class DeadLetterPublisher {
         } catch (RemoteReadException e) {
             Runnable retry =
                     () -> {
+                        stalled = true;
                         loading = false;
                         drain();
                     };
@@ -175,6 +199,7 @@ final class DeadLetterPublisher {
     }
 
     private void onLoaded(PendingDeadLetter next, ByteBuffer bytes) {
+        stalled = false;
         loading = false;
         if (nextDue() == next) {
             waiting.remove(next);

@@ -411,6 +411,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             settlements.add(sequence);
         }
         readAhead.evictAll();
+        unreadable.addAll(deadLetters.removeStalled());
         count += unreadable.size();
         unreadable.forEach(settlements::add);
         unreadable.clear();

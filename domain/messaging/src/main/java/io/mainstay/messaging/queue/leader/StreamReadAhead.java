@@ -117,6 +117,7 @@ final class StreamReadAhead {
                 }
                 if (!onRemoteThread
                         && dispatcher.messageLoader().isRemote(queue.view.id(), entry, NO_CHUNKS)) {
+                    dispatcher.submit(queue::onReadCompleted, queue);
                     dispatcher
                             .messageLoader()
                             .executeRead(true, () -> read(entries, offset, max, maxBytes, true));
@@ -132,7 +133,7 @@ final class StreamReadAhead {
             failure = e;
         }
         ReadResult result = new ReadResult(found, large, failure);
-        dispatcher.submit(() -> onFetched(offset, result), queue);
+        dispatcher.submit(() -> onFetched(offset, result, onRemoteThread), queue);
     }
 
     /// Copies the message, so that it does not retain the whole batch it was written in.
@@ -140,9 +141,12 @@ final class StreamReadAhead {
         return new StoredMessage(ByteBuffer.allocate(message.remaining()).put(message).flip());
     }
 
-    private void onFetched(long offset, ReadResult found) {
+    /// @param remote whether the read used the object store. It then held none of the stream's read slots, which local reads wait for
+    private void onFetched(long offset, ReadResult found, boolean remote) {
         fetching = false;
-        queue.onReadCompleted();
+        if (!remote) {
+            queue.onReadCompleted();
+        }
         queue.markRunnable(reader);
         PriorityLevel level = queue.level();
         if (level == null || level.floor() > offset) {
@@ -178,10 +182,13 @@ final class StreamReadAhead {
                         found = new ReadResult(List.of(), null, e);
                     }
                     ReadResult result = found;
-                    dispatcher.submit(() -> onFetched(offset, result), queue);
+                    dispatcher.submit(() -> onFetched(offset, result, remote), queue);
                 };
-        queue.scheduleRead(
-                remote ? () -> dispatcher.messageLoader().executeRead(true, read) : read);
+        if (remote) {
+            dispatcher.messageLoader().executeRead(true, read);
+        } else {
+            queue.scheduleRead(read);
+        }
     }
 
     private void onReadFailed(long offset, Exception cause) {
