@@ -27,6 +27,7 @@
     <module>domain/messaging</module>
     <module>domain/coordination</module>
     <module>domain/gateway</module>
+    <module>domain/configuration</module>
     <module>domain/transactions</module>
     <module>domain/topics</module>
     <module>client/protocol</module>
@@ -49,6 +50,8 @@
     <module>head/gateway</module>
     <module>head/rabbitmq</module>
     <module>head/dtm</module>
+    <module>head/nacos</module>
+    <module>head/config</module>
     <module>head/kafka</module>
     <module>head/seata</module>
     <module>console</module>
@@ -264,6 +267,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId><version>${project.version}</version></dependency>
@@ -279,6 +283,8 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rabbitmq</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-dtm</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-nacos</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-seata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId><version>${project.version}</version></dependency>

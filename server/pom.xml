@@ -39,6 +39,9 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-seata</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-nacos</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-config</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>
