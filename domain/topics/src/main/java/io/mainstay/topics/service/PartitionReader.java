@@ -56,12 +56,13 @@ final class PartitionReader {
             Consumer<Exception> failed,
             Consumer<ReadOutcome> done,
             DiskRead diskRead) {
+        long offset = request.offset();
         Runnable read = () -> done.accept(readWithRetry(group, view, offset, failed, diskRead));
         PayloadTier tier = group.machine().tier();
         workers.get(group.group().id() % workers.size())
                 .submit(
                         () -> {
-                            if (!mayBeEvicted(view, request.offset(), tier.localFrom(view.id()))) {
+                            if (!mayBeEvicted(view, offset, tier.localFrom(view.id()))) {
                                 read.run();
                             } else if (request.localOnly()) {
                                 done.accept(new ReadOutcome.Unavailable("The records are evicted"));
