@@ -4,6 +4,8 @@ package io.mainstay.access.api;
 public enum Action {
     /// Read as an application does: discover services, consume records, read znodes.
     READ,
+    /// Read the contents of configuration documents, which hold the passwords of applications.
+    READ_SECRET,
     /// Change as an application does: register, produce, write znodes, run transactions, lock.
     WRITE,
     /// Use through messaging, where permissions in a virtual host take the place of a role.

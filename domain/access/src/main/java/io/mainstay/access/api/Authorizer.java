@@ -39,7 +39,7 @@ public final class Authorizer {
         return switch (action) {
             case MESSAGE -> ALL;
             case READ -> READERS;
-            case WRITE -> WRITERS;
+            case WRITE, READ_SECRET -> WRITERS;
             case MONITOR -> MONITORS;
             case OPERATE -> OPERATORS;
             case ADMINISTER, BYPASS_ACLS -> ADMINS;

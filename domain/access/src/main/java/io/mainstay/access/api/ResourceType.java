@@ -22,6 +22,8 @@ public enum ResourceType {
     /// A global transaction.
     TRANSACTION,
     JOB,
+    /// A configuration document.
+    DOCUMENT,
     /// A gateway route.
     ROUTE
 }
