@@ -6,8 +6,10 @@ import java.util.ArrayDeque;
 /// consumed promptly are never read from disk. FIFO eviction. Thread-safe.
 public final class PayloadCache {
 
-    /// Default heap budget.
-    public static final long DEFAULT_MAX_BYTES = 64L << 20;
+    /// Default heap budget. A larger share of a small heap would keep the memory alarm raised:
+    /// while publishers are blocked, nothing pushes cached batches out.
+    public static final long DEFAULT_MAX_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
     /// Heap overhead of a cached batch, including its entries in the maps of [JournalPayloadStore].
     private static final int OVERHEAD_BYTES = 256;
