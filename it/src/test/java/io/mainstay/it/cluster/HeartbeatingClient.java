@@ -12,6 +12,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Registers one instance and sends its heartbeats, like a Eureka client with several addresses. It
 /// stays with one node until that fails, and registers again when a heartbeat gets a 404.
@@ -29,13 +30,14 @@ final class HeartbeatingClient implements HealthyRegistryClient {
     /// The times at which a heartbeat got a 404 although the instance had been registered.
     private final Queue<LocalTime> forgotten = new ConcurrentLinkedQueue<>();
 
+    private final AtomicInteger acknowledged = new AtomicInteger();
+
     private final String id;
     private final String app;
     private final List<NodeProcess> nodes;
     private final int leaseSeconds;
     private final Thread thread;
     private volatile boolean closed;
-    private volatile boolean registered;
     private int node;
 
     HeartbeatingClient(
@@ -50,7 +52,12 @@ final class HeartbeatingClient implements HealthyRegistryClient {
 
     /// Returns whether a node has acknowledged the registration.
     boolean isRegistered() {
-        return registered;
+        return acknowledged() > 0;
+    }
+
+    /// Returns the number of acknowledged requests, which are at least half a second apart.
+    int acknowledged() {
+        return acknowledged.get();
     }
 
     private void run() {
@@ -67,7 +74,7 @@ final class HeartbeatingClient implements HealthyRegistryClient {
                     node++;
                 } else {
                     known = true;
-                    registered = true;
+                    acknowledged.incrementAndGet();
                 }
                 Thread.sleep(PAUSE_MS);
             } catch (IOException away) {

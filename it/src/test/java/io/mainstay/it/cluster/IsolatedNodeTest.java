@@ -63,6 +63,11 @@ class IsolatedNodeTest {
                     network.cut(other, 2);
                 }
                 await(nodes.getFirst(), false, "old");
+                // A heartbeat within a second of a removal may have been in flight, and does not
+                // keep the instance.
+                int atEviction = old.acknowledged();
+                Conditions.await(
+                        "more heartbeats", TIMEOUT, () -> old.acknowledged() > atEviction + 4);
                 try (HeartbeatingClient newcomer =
                         new HeartbeatingClient("NEW", "new", LEASE_SECONDS, List.of(alone), 0)) {
                     await(alone, true, "old", "new");
