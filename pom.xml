@@ -26,8 +26,8 @@
     <module>domain/registry</module>
     <module>domain/messaging</module>
     <module>domain/coordination</module>
-    <module>domain/gateway</module>
     <module>domain/configuration</module>
+    <module>domain/gateway</module>
     <module>domain/transactions</module>
     <module>domain/topics</module>
     <module>client/protocol</module>

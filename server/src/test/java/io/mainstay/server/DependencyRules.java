@@ -217,6 +217,9 @@ final class DependencyRules {
                                                     not(
                                                             resideInAnyPackage(
                                                                     root + "." + domain + ".api..",
+                                                                    // Stateless parsers.
+                                                                    root
+                                                                            + ".configuration.properties..",
                                                                     // The value types in the
                                                                     // signatures of its API.
                                                                     root

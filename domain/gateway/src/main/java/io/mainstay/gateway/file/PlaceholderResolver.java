@@ -1,5 +1,7 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.configuration.properties.PropertyEntry;
+import io.mainstay.configuration.properties.PropertyLimits;
 import io.mainstay.gateway.clause.BadClauseException;
 
 import org.jspecify.annotations.Nullable;
@@ -81,7 +83,7 @@ final class PlaceholderResolver {
     }
 
     private void charge(String text) throws BadClauseException {
-        expandedChars += RouteFileLimits.chars(text) + 16;
+        expandedChars += PropertyLimits.chars(text) + 16;
         if (expandedChars > MAX_EXPANDED_CHARS) {
             throw new BadClauseException(
                     "placeholders expand to more than %d characters".formatted(MAX_EXPANDED_CHARS));

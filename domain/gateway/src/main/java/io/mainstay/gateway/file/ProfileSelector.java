@@ -1,5 +1,8 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.configuration.properties.ProfileExpression;
+import io.mainstay.configuration.properties.PropertyEntry;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,13 +16,6 @@ import java.util.Set;
 /// The active profiles come from the variable `spring.profiles.active`, or else from the documents
 /// without a condition. `spring.profiles.include`, `.group` and `.default` apply.
 final class ProfileSelector {
-
-    private static final int MAX_EXPRESSION_CHARS = 1_000;
-
-    /// Markers that replace a parenthesized expression once it has been evaluated.
-    private static final String TRUE = "\u0001";
-
-    private static final String FALSE = "\u0002";
 
     /// @param documents the active documents, in file order
     /// @param profiles the active profiles
@@ -116,7 +112,7 @@ final class ProfileSelector {
         boolean matches = false;
         for (String expression : expressions) {
             try {
-                matches |= matches(expression, active);
+                matches |= ProfileExpression.matches(expression, active);
                 checkLetterCase(expression, active, condition, diagnostics);
             } catch (IllegalArgumentException malformed) {
                 diagnostics.problem(
@@ -149,41 +145,5 @@ final class ProfileSelector {
                                 .formatted(name, String.join(",", active)));
             }
         }
-    }
-
-    /// Evaluates `a & (b | !c)`, the innermost parentheses first.
-    private static boolean matches(String expression, Set<String> active) {
-        if (expression.length() > MAX_EXPRESSION_CHARS) {
-            throw new IllegalArgumentException("more than " + MAX_EXPRESSION_CHARS + " characters");
-        }
-        String rest = expression;
-        for (int open = rest.lastIndexOf('('); open >= 0; open = rest.lastIndexOf('(')) {
-            int close = rest.indexOf(')', open);
-            if (close < 0) {
-                throw new IllegalArgumentException("unclosed (");
-            }
-            boolean inner = matchesFlat(rest.substring(open + 1, close), active);
-            rest = rest.substring(0, open) + (inner ? TRUE : FALSE) + rest.substring(close + 1);
-        }
-        return matchesFlat(rest, active);
-    }
-
-    private static boolean matchesFlat(String expression, Set<String> active) {
-        boolean all = expression.contains("&");
-        if (all && expression.contains("|")) {
-            throw new IllegalArgumentException("mixing & and | requires parentheses");
-        }
-        boolean result = all;
-        for (String operand : expression.split("[&|]", -1)) {
-            String name = operand.strip();
-            boolean negated = name.startsWith("!");
-            name = negated ? name.substring(1).strip() : name;
-            if (name.isEmpty() || name.contains(")") || name.contains("!")) {
-                throw new IllegalArgumentException("a profile name is missing or malformed");
-            }
-            boolean matched = negated != (name.equals(TRUE) || active.contains(name));
-            result = all ? result && matched : result || matched;
-        }
-        return result;
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.configuration.properties.PropertyEntry;
 import io.mainstay.gateway.clause.BadClauseException;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.configuration.properties.PropertyLimits;
 import io.mainstay.gateway.plan.GatewayLimits;
 
 /// Bounds the memory used to read one route file. The limits shrink with the heap, since a node
@@ -18,19 +19,7 @@ final class RouteFileLimits {
 
     static final String ADVICE = "; if the heap is small, a larger heap raises this limit";
 
+    static final PropertyLimits PROPERTIES = new PropertyLimits(MAX_VALUES, MAX_CHARS, ADVICE);
+
     private RouteFileLimits() {}
-
-    /// Returns the cost of a value towards [#MAX_CHARS]. Each comma may produce another string.
-    static long chars(String value) {
-        return value.length() + 40 * value.chars().filter(c -> c == ',').count();
-    }
-
-    static void check(long values, long chars, int line) throws RouteFileException {
-        if (values > MAX_VALUES || chars > MAX_CHARS) {
-            throw new RouteFileException(
-                    line,
-                    "the file expands to more than %,d values or %,d characters%s"
-                            .formatted(MAX_VALUES, MAX_CHARS, ADVICE));
-        }
-    }
 }

@@ -1,5 +1,10 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.configuration.properties.FileTextDecoder;
+import io.mainstay.configuration.properties.PropertiesParser;
+import io.mainstay.configuration.properties.PropertyEntry;
+import io.mainstay.configuration.properties.PropertyFileException;
+import io.mainstay.configuration.properties.YamlFlattener;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.Route;
@@ -77,10 +82,12 @@ public final class RouteFileReader {
                 text = text.replace('\t', ' ');
             }
             return read(
-                    properties ? PropertiesParser.read(text) : YamlFlattener.read(text),
+                    properties
+                            ? PropertiesParser.read(text, RouteFileLimits.PROPERTIES)
+                            : YamlFlattener.readVerbatimKeys(text, RouteFileLimits.PROPERTIES),
                     variables,
                     base);
-        } catch (RouteFileException e) {
+        } catch (PropertyFileException e) {
             return failed(new Diagnostic(e.line(), String.valueOf(e.getMessage())));
         } catch (FileDiagnostics.TooLargeException e) {
             return failed(new Diagnostic(0, String.valueOf(e.getMessage())));

@@ -1,4 +1,4 @@
-package io.mainstay.gateway.file;
+package io.mainstay.configuration.properties;
 
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.events.AliasEvent;
@@ -8,6 +8,7 @@ import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.parser.Parser;
 
 import java.util.ArrayList;
@@ -30,8 +31,9 @@ final class YamlTree {
         int line();
     }
 
-    /// @param plain whether YAML's conversions apply: it is neither quoted nor tagged `!!str`
-    record Scalar(String text, boolean plain, int line) implements Node {}
+    /// @param tag the explicit tag; `null` if the type follows from the text. A quoted scalar without
+    /// one is a string
+    record Scalar(String text, @Nullable String tag, int line) implements Node {}
 
     record Sequence(List<Node> elements, int line) implements Node {}
 
@@ -39,15 +41,17 @@ final class YamlTree {
     record Mapping(List<Node> pairs, int line) implements Node {}
 
     private final Parser parser;
+    private final PropertyLimits limits;
     private final Map<String, Node> anchors = new HashMap<>();
     private long nodes;
 
-    YamlTree(Parser parser) {
+    YamlTree(Parser parser, PropertyLimits limits) {
+        this.limits = limits;
         this.parser = parser;
     }
 
     /// Returns `null` after the last document.
-    @Nullable Node nextDocument() throws RouteFileException {
+    @Nullable Node nextDocument() throws PropertyFileException {
         anchors.clear();
         while (parser.hasNext()) {
             Event event = parser.next();
@@ -58,25 +62,25 @@ final class YamlTree {
         return null;
     }
 
-    private Node node(NodeEvent event, int depth) throws RouteFileException {
+    private Node node(NodeEvent event, int depth) throws PropertyFileException {
         int line = event.getStartMark().map(Mark::getLine).orElse(-1) + 1;
         // Allows four nodes per value: the value, its key and its share of the enclosing
         // collections.
-        RouteFileLimits.check(++nodes / 4, 0, line);
+        limits.check(++nodes / 4, 0, line);
         if (event instanceof AliasEvent alias) {
             Node anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
-                throw new RouteFileException(
+                throw new PropertyFileException(
                         line, "invalid YAML: found undefined alias " + alias.getAlias());
             }
             return anchored;
         }
         if (event instanceof ScalarEvent scalar) {
-            boolean plain = scalar.isPlain() && !scalar.getTag().orElse("").endsWith(":str");
-            return anchor(event, new Scalar(scalar.getValue(), plain, line));
+            String tag = scalar.getTag().orElse(scalar.isPlain() ? null : Tag.STR.getValue());
+            return anchor(event, new Scalar(scalar.getValue(), "!".equals(tag) ? null : tag, line));
         }
         if (depth > MAX_DEPTH) {
-            throw new RouteFileException(line, TOO_DEEP);
+            throw new PropertyFileException(line, TOO_DEEP);
         }
         List<Node> children = new ArrayList<>(2);
         Node collection =

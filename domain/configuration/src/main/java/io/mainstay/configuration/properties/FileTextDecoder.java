@@ -1,4 +1,4 @@
-package io.mainstay.gateway.file;
+package io.mainstay.configuration.properties;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 
 /// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark, and normalizes its line
 /// endings.
-final class FileTextDecoder {
+public final class FileTextDecoder {
 
     private FileTextDecoder() {}
 
     /// @param latin1Fallback whether to read invalid UTF-8 as ISO 8859-1, as in legacy properties
     ///     files
-    /// @throws RouteFileException with the line of the first invalid byte
-    static String decode(byte[] bytes, boolean latin1Fallback) throws RouteFileException {
+    /// @throws PropertyFileException with the line of the first invalid byte
+    public static String decode(byte[] bytes, boolean latin1Fallback) throws PropertyFileException {
         String text;
         if (startsWith(bytes, 0xEF, 0xBB, 0xBF)) {
             text = decodeAs(bytes, 3, StandardCharsets.UTF_8, latin1Fallback);
@@ -42,7 +42,7 @@ final class FileTextDecoder {
     }
 
     private static String decodeAs(byte[] bytes, int from, Charset charset, boolean latin1Fallback)
-            throws RouteFileException {
+            throws PropertyFileException {
         ByteBuffer rest = ByteBuffer.wrap(bytes, from, bytes.length - from);
         try {
             return charset.newDecoder().decode(rest).toString();
@@ -54,7 +54,7 @@ final class FileTextDecoder {
             for (int i = from; i < rest.position(); i++) {
                 line += bytes[i] == '\n' ? 1 : 0;
             }
-            throw new RouteFileException(
+            throw new PropertyFileException(
                     line, "the text is not " + charset.name() + ": save the file as UTF-8");
         }
     }

@@ -1,4 +1,4 @@
-package io.mainstay.gateway.file;
+package io.mainstay.configuration.properties;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,14 +6,15 @@ import java.util.regex.Pattern;
 
 /// Parses a `.properties` file into entries with line numbers. As in Spring, `#---` starts a new
 /// document.
-final class PropertiesParser {
+public final class PropertiesParser {
 
     private static final Pattern SEPARATOR = Pattern.compile("[#!]---[ \\t\\f]*");
     private static final int MAX_ELEMENTS = 100;
 
     private PropertiesParser() {}
 
-    static List<List<PropertyEntry>> read(String text) throws RouteFileException {
+    public static List<List<PropertyEntry>> read(String text, PropertyLimits limits)
+            throws PropertyFileException {
         List<List<PropertyEntry>> documents = new ArrayList<>();
         List<PropertyEntry> entries = new ArrayList<>();
         documents.add(entries);
@@ -23,7 +24,7 @@ final class PropertiesParser {
         long chars = 0;
         for (int i = 0; i < lines.length; i++) {
             int first = i + 1;
-            String line = lines[i].stripLeading();
+            String line = stripBlanks(lines[i]);
             if (line.startsWith("#") || line.startsWith("!")) {
                 // As in Spring, a separator next to a comment is a comment itself.
                 if (line.charAt(0) != lastComment && SEPARATOR.matcher(lines[i]).matches()) {
@@ -45,40 +46,64 @@ final class PropertiesParser {
                 continue;
             }
             StringBuilder logicalLine = new StringBuilder(line);
-            while (isContinued(line) && i + 1 < lines.length) {
+            while (isContinued(line)) {
                 logicalLine.setLength(logicalLine.length() - 1);
-                line = lines[++i].stripLeading();
+                line = ++i < lines.length ? stripBlanks(lines[i]) : "";
                 logicalLine.append(line);
             }
             int before = entries.size();
             add(parseEntry(logicalLine.toString(), first), entries);
             for (PropertyEntry added : entries.subList(before, entries.size())) {
-                chars += added.key().length() + RouteFileLimits.chars(added.value());
-                RouteFileLimits.check(++values, chars, first);
+                chars += added.key().length() + PropertyLimits.chars(added.value());
+                limits.check(++values, chars, first);
             }
         }
         return documents;
     }
 
-    /// Expands Spring's `key[]=a,b` to `key[0]` and `key[1]`.
+    /// Strips leading blanks. Other white space, such as an ideographic space, is part of the value.
+    private static String stripBlanks(String text) {
+        int from = 0;
+        while (from < text.length() && " \t\f".indexOf(text.charAt(from)) >= 0) {
+            from++;
+        }
+        return text.substring(from);
+    }
+
+    /// Unescapes the value, and expands Spring's `key[]=a,b` to `key[0]` and `key[1]`.
     private static void add(PropertyEntry entry, List<PropertyEntry> entries)
-            throws RouteFileException {
+            throws PropertyFileException {
         String key = entry.key();
         PropertyEntry.checkKey(key, entry.line());
-        if (!key.endsWith("[]")) {
-            entries.add(entry);
+        if (key.isEmpty()) {
             return;
         }
-        String[] parts = entry.value().split(",", MAX_ELEMENTS + 1);
-        if (parts.length > MAX_ELEMENTS) {
-            throw new RouteFileException(
-                    entry.line(), key + " has more than " + MAX_ELEMENTS + " elements");
+        String escaped = entry.rawValue();
+        if (!key.endsWith("[]")) {
+            String value = unescape(escaped, entry.line());
+            entries.add(new PropertyEntry(key, value, value, entry.line()));
+            return;
         }
-        for (int i = 0; i < parts.length; i++) {
-            String part = parts[i].stripLeading();
+        for (int i = 0, from = 0; i == 0 || from < escaped.length(); i++) {
+            if (i == MAX_ELEMENTS) {
+                throw new PropertyFileException(
+                        entry.line(), key + " has more than " + MAX_ELEMENTS + " elements");
+            }
+            int end = nextUnescaped(escaped, from, ",");
+            String part = unescape(stripBlanks(escaped.substring(from, end)), entry.line());
             String indexed = key.substring(0, key.length() - 1) + i + "]";
             entries.add(new PropertyEntry(indexed, part, part, entry.line()));
+            from = end + 1;
         }
+    }
+
+    /// Returns the position of the next unescaped delimiter, or the length of the text.
+    private static int nextUnescaped(String text, int from, String delimiters) {
+        int end = from;
+        while (end < text.length() && delimiters.indexOf(text.charAt(end)) < 0) {
+            end += text.charAt(end) == '\\' ? 2 : 1;
+        }
+        return Math.min(end, text.length());
     }
 
     /// Returns whether the line ends with an odd number of backslashes.
@@ -90,12 +115,9 @@ final class PropertiesParser {
         return slashes % 2 == 1;
     }
 
-    private static PropertyEntry parseEntry(String line, int number) throws RouteFileException {
-        int end = 0;
-        while (end < line.length() && "=: \t\f".indexOf(line.charAt(end)) < 0) {
-            end += line.charAt(end) == '\\' ? 2 : 1;
-        }
-        end = Math.min(end, line.length());
+    /// Returns an entry whose value is still escaped.
+    private static PropertyEntry parseEntry(String line, int number) throws PropertyFileException {
+        int end = nextUnescaped(line, 0, "=: \t\f");
         int from = end;
         while (from < line.length() && " \t\f".indexOf(line.charAt(from)) >= 0) {
             from++;
@@ -103,11 +125,12 @@ final class PropertiesParser {
         if (from < line.length() && "=:".indexOf(line.charAt(from)) >= 0) {
             from++;
         }
-        String value = unescape(line.substring(from).stripLeading(), number);
-        return new PropertyEntry(unescape(line.substring(0, end), number), value, value, number);
+        String value = stripBlanks(line.substring(from));
+        return new PropertyEntry(
+                unescape(line.substring(0, end), number).trim(), value, value, number);
     }
 
-    private static String unescape(String text, int line) throws RouteFileException {
+    private static String unescape(String text, int line) throws PropertyFileException {
         if (text.indexOf('\\') < 0) {
             return text;
         }
@@ -127,7 +150,7 @@ final class PropertiesParser {
                 case 'u' -> {
                     if (i + 5 > text.length()
                             || !text.substring(i + 1, i + 5).matches("[0-9a-fA-F]{4}")) {
-                        throw new RouteFileException(
+                        throw new PropertyFileException(
                                 line, "\\u must be followed by four hexadecimal digits");
                     }
                     unescaped.append((char) Integer.parseInt(text.substring(i + 1, i + 5), 16));

@@ -1,19 +1,23 @@
-package io.mainstay.gateway.file;
+package io.mainstay.configuration.properties;
 
-/// One flattened property of a route file.
+/// One flattened property of a YAML or properties file.
 ///
 /// @param key the flat key in Spring's notation: `spring.cloud.gateway.routes[0].uri`
-/// @param value the value as Spring loads it: YAML's `on` becomes `true`
+/// @param typedValue the string, boolean or number that Spring loads: YAML's `on` is `true`
 /// @param rawValue the value before that conversion
 /// @param line the 1-based line of the value
-record PropertyEntry(String key, String value, String rawValue, int line) {
+public record PropertyEntry(String key, Object typedValue, String rawValue, int line) {
 
     /// Also bounds the nesting depth of a property.
     static final int MAX_KEY_CHARS = 2_000;
 
-    static void checkKey(String key, int line) throws RouteFileException {
+    public String value() {
+        return typedValue.toString();
+    }
+
+    static void checkKey(String key, int line) throws PropertyFileException {
         if (key.length() > MAX_KEY_CHARS) {
-            throw new RouteFileException(
+            throw new PropertyFileException(
                     line,
                     "the key has %d characters, allowed: %d"
                             .formatted(key.length(), MAX_KEY_CHARS));
