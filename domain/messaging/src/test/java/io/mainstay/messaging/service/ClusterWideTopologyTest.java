@@ -2,6 +2,7 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.PersistentMap;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.messaging.api.Topology;
@@ -9,7 +10,6 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
-import io.mainstay.messaging.topology.view.PersistentMap;
 import io.mainstay.messaging.topology.view.VhostPermissionTable;
 
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.PersistentMap;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
@@ -38,7 +39,6 @@ import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
-import io.mainstay.messaging.topology.view.PersistentMap;
 import io.mainstay.messaging.topology.view.VhostPermissionTable;
 
 import java.nio.ByteBuffer;

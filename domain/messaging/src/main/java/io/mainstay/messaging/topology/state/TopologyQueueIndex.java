@@ -1,8 +1,8 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
-import io.mainstay.messaging.topology.view.PersistentMap;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.topology.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
@@ -10,7 +11,6 @@ import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.topology.view.BindingDestination;
 import io.mainstay.messaging.topology.view.BindingTarget;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
-import io.mainstay.messaging.topology.view.PersistentMap;
 import io.mainstay.messaging.topology.view.RoutedExchange;
 
 import org.jspecify.annotations.Nullable;

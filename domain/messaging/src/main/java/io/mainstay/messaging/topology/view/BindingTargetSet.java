@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.view;
 
+import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.topology.view.BindingTarget.ToExchange;
 import io.mainstay.messaging.topology.view.BindingTarget.ToQueue;

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.topology.view;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.view;
 
+import io.mainstay.common.PersistentMap;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.message.FieldTable;
 

@@ -1,4 +1,4 @@
-package io.mainstay.messaging.topology.view;
+package io.mainstay.common;
 
 import org.jspecify.annotations.Nullable;
 

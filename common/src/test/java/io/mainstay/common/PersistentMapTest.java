@@ -1,4 +1,4 @@
-package io.mainstay.messaging.topology.view;
+package io.mainstay.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
