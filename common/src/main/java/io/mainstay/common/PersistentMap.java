@@ -143,10 +143,14 @@ public final class PersistentMap<K, V> {
         }
 
         @Nullable Entry without(Object otherKey) {
-            if (key.equals(otherKey)) {
-                return next;
+            // Not recursive: clients choose the keys, and with them the length of the chain.
+            Entry rest = null;
+            for (Entry entry = this; entry != null; entry = entry.next) {
+                if (!entry.key.equals(otherKey)) {
+                    rest = new Entry(hash, entry.key, entry.value, rest);
+                }
             }
-            return new Entry(hash, key, value, next == null ? null : next.without(otherKey));
+            return rest;
         }
     }
 

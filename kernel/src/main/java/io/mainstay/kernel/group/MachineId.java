@@ -47,6 +47,8 @@ public enum MachineId {
     FINDINGS(22, FormatLevel.TOOLS),
     /// The intended placement of the data groups; in `meta`.
     DATA_GROUPS(23, FormatLevel.V0_3),
+    /// Configuration documents; in the first services group.
+    DOCUMENTS(24, FormatLevel.V0_3),
     /// The segments that a raft group has in the object store; in the data groups.
     TIERS(30, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.

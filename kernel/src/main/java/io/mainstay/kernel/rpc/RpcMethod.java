@@ -89,6 +89,8 @@ public record RpcMethod<Q, A>(
         public static final int BACKUP_LEASE = 133;
         public static final int BACKUP_READ = 134;
 
+        public static final int DOCUMENT_LISTENERS = 160;
+
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int ELECT_PREFERRED_LEADER = 200;

@@ -1,6 +1,7 @@
 package io.mainstay.server.modules;
 
 import io.mainstay.access.service.AccessDomain;
+import io.mainstay.configuration.service.ConfigurationDomain;
 import io.mainstay.coordination.service.CoordinationDomain;
 import io.mainstay.gateway.service.GatewayDomain;
 import io.mainstay.head.amqp.AmqpHeadFactory;
@@ -41,6 +42,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             MessagingDomain.factory(),
                             TopicsDomain.factory(TopicNamespaceLimits::new),
                             CoordinationDomain.factory(),
+                            ConfigurationDomain.factory(),
                             GatewayDomain.factory(),
                             TransactionDomain.factory()),
                     List.of(

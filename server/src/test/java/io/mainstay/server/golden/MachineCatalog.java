@@ -6,6 +6,9 @@ import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.configuration.command.DocumentCommand;
+import io.mainstay.configuration.command.DocumentCommandCodec;
+import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
@@ -158,6 +161,12 @@ final class MachineCatalog {
                             GatewayCommand.class,
                             GatewayCommandCodec::encode,
                             _ -> GatewayCommandCodec.LEVEL),
+                    GoldenMachine.of(
+                                    DocumentMachine::new,
+                                    DocumentCommand.class,
+                                    DocumentCommandCodec::encode,
+                                    _ -> DocumentCommandCodec.LEVEL)
+                            .withExamples(DocumentExamples.ALL),
                     GoldenMachine.of(
                                     () ->
                                             new TransactionMachine(

@@ -1,5 +1,6 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.messaging.message.StoredMessage;
 
 import tools.jackson.databind.JsonNode;
@@ -48,6 +49,7 @@ final class ValueDescriber {
             case ByteBuffer bytes -> GoldenSample.hex(bytes);
             case StoredMessage message -> GoldenSample.hex(message.bytes());
             case X509Certificate certificate -> certificate.getSerialNumber().toString();
+            case DocumentContent content -> content.text();
             case Key key -> key.getAlgorithm();
             case Record record -> fields(record);
             case Set<?> set ->

@@ -1,5 +1,6 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
@@ -116,6 +117,7 @@ final class ValueGenerator {
             case "String" -> string(field);
             case "UUID" -> new UUID(random.nextLong(), random.nextLong());
             case "ByteBuffer" -> ByteBuffer.wrap(new byte[] {1, 2, (byte) small});
+            case "DocumentContent" -> DocumentContent.of(string(field));
             case "SlotMap" -> new SlotMap(1 + (int) small % 4);
             case "StoredMessage" -> new StoredMessage(GoldenSample.bytes(MESSAGE));
             default -> throw new UnsupportedOperationException("cannot generate a " + type);

@@ -16,7 +16,8 @@ public enum Quota {
     ZNODES(6),
     LOCKS(7),
     COUNTERS(8),
-    ROUTES(9);
+    ROUTES(9),
+    DOCUMENTS(10);
 
     /// The limit of a quota that is not set.
     public static final long UNLIMITED = Long.MAX_VALUE;

@@ -4,4 +4,12 @@ package io.mainstay.configuration.api;
 ///
 /// @param user empty if the request was not authenticated
 /// @param address the client's IP address; may be empty
-public record DocumentAuthor(String user, String address) {}
+public record DocumentAuthor(String user, String address) {
+    private static final int MAX_CHARS = 128;
+
+    /// Truncates both fields, since a client may have chosen them.
+    public DocumentAuthor {
+        user = user.substring(0, Math.min(user.length(), MAX_CHARS));
+        address = address.substring(0, Math.min(address.length(), MAX_CHARS));
+    }
+}

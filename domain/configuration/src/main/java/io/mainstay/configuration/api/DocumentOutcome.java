@@ -10,6 +10,10 @@ public sealed interface DocumentOutcome {
     ///     a batch, the highest
     /// @param effects one for each draft of a batch, in order; otherwise one
     record Done(long revision, List<Effect> effects) implements DocumentOutcome {
+        public static Done of(long revision, Effect effect) {
+            return new Done(revision, List.of(effect));
+        }
+
         public Effect effect() {
             return effects.getFirst();
         }

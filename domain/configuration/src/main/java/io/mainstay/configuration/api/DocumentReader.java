@@ -30,6 +30,9 @@ public interface DocumentReader {
     /// [#history], and otherwise never decreases.
     long lastChange(DocumentKey key);
 
+    /// Returns the Unix time at which the document was created; 0 if it has no [#history].
+    long createdMs(DocumentKey key);
+
     /// Returns a namespace's documents by group and name: the main version of each, or its first gray
     /// version if it has no other. Scans all documents.
     List<Document> list(String namespace);

@@ -722,7 +722,7 @@ paths:
                 quotas:
                   type: object
                   description: The limit of each kind; `null` removes it.
-                  propertyNames: { enum: [topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes] }
+                  propertyNames: { enum: [topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents] }
                   additionalProperties: { type: [integer, "null"], minimum: 0 }
       responses:
         "200":

@@ -8,6 +8,8 @@ import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -38,10 +40,12 @@ final class NamespaceCalls {
 
     private final AccessControl access;
     private final NamespaceUsage usage;
+    private final @Nullable Documents documents;
 
-    NamespaceCalls(AccessControl access, NamespaceUsage usage) {
+    NamespaceCalls(AccessControl access, NamespaceUsage usage, @Nullable Documents documents) {
         this.access = access;
         this.usage = usage;
+        this.documents = documents;
     }
 
     List<AdminRoute> routes() {
@@ -193,11 +197,7 @@ final class NamespaceCalls {
                                     if (failure == null) {
                                         removeIfEmpty(request, name, data);
                                     } else {
-                                        request.respondError(
-                                                503,
-                                                "UNAVAILABLE",
-                                                "cannot check that the namespace is empty: a raft group is unavailable",
-                                                "a retry of the same request");
+                                        respondUnavailable(request);
                                     }
                                 },
                                 loop::accept);
@@ -218,19 +218,58 @@ final class NamespaceCalls {
     }
 
     private void removeIfEmpty(AdminRequest request, String name, String data) {
-        // The domain rejects `default`, whatever it contains.
-        if (data.isEmpty() || name.equals(NamespaceName.DEFAULT)) {
-            access.removeNamespace(
-                    name,
-                    UserChangeResponses.responder(
-                            request, "removal of namespace " + name, 200, ChangedJson::new));
+        if (name.equals(NamespaceName.DEFAULT)) {
+            // The domain rejects `default`, whatever it contains.
+            removeFromAccess(request, name);
+        } else if (!data.isEmpty()) {
+            respondInUse(request, name, data);
+        } else if (documents == null || isReferenced(name)) {
+            removeFromAccess(request, name);
         } else {
-            request.respondError(
-                    409,
-                    "IN_USE",
-                    "namespace '" + name + "' still has data (" + data + ")",
-                    "deleting an empty namespace");
+            // A new namespace of this name must not inherit the history of removed documents.
+            documents.removeNamespace(
+                    name, request.onLoop(outcome -> onHistoryRemoved(request, name, outcome)));
         }
+    }
+
+    /// Whether the access domain will reject the removal, which must then leave the history intact.
+    private boolean isReferenced(String name) {
+        return access.users().stream().anyMatch(user -> user.home().equals(name))
+                || access.networkRules().stream().anyMatch(rule -> rule.namespace().equals(name));
+    }
+
+    private void onHistoryRemoved(AdminRequest request, String name, DocumentOutcome outcome) {
+        if (outcome instanceof DocumentOutcome.Done) {
+            removeFromAccess(request, name);
+        } else if (outcome instanceof DocumentOutcome.Rejected rejected
+                && rejected.reason() == DocumentOutcome.Reason.CONFLICT) {
+            respondInUse(request, name, Quota.DOCUMENTS.externalName());
+        } else {
+            respondUnavailable(request);
+        }
+    }
+
+    private void removeFromAccess(AdminRequest request, String name) {
+        access.removeNamespace(
+                name,
+                UserChangeResponses.responder(
+                        request, "removal of namespace " + name, 200, ChangedJson::new));
+    }
+
+    private static void respondInUse(AdminRequest request, String name, String data) {
+        request.respondError(
+                409,
+                "IN_USE",
+                "namespace '" + name + "' still has data (" + data + ")",
+                "deleting an empty namespace");
+    }
+
+    private static void respondUnavailable(AdminRequest request) {
+        request.respondError(
+                503,
+                "UNAVAILABLE",
+                "cannot check that the namespace is empty: a raft group is unavailable",
+                "a retry of the same request");
     }
 
     /// Responds with 404 and returns false if the namespace in the path does not exist.

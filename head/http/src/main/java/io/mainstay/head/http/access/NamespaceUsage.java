@@ -1,6 +1,7 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -15,6 +16,7 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.TransactionFilter;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +49,13 @@ final class NamespaceUsage {
             counts.put(Quota.JOBS.externalName(), own.jobs().all().thenApply(List::size));
             counts.put("dtm-topics", own.topics().all().thenApply(List::size));
         }
+        context.services()
+                .find(Documents.class)
+                .ifPresent(
+                        documents ->
+                                counts.put(
+                                        Quota.DOCUMENTS.externalName(),
+                                        countDocuments(documents, namespace)));
         Map<String, Long> usage = withoutGroups(namespace);
         return CompletableFuture.allOf(counts.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(
@@ -68,6 +77,16 @@ final class NamespaceUsage {
                         .in(namespace)
                         .list(TransactionFilter.ALL, Position.START, 1)
                         .thenApply(found -> !found.isEmpty());
+    }
+
+    private static CompletableFuture<Integer> countDocuments(
+            Documents documents, String namespace) {
+        CompletableFuture<Integer> count = new CompletableFuture<>();
+        documents.read(
+                Runnable::run,
+                reader -> count.complete(reader.counts().getOrDefault(namespace, 0)),
+                message -> count.completeExceptionally(new IOException(message)));
+        return count;
     }
 
     private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {

@@ -1,0 +1,180 @@
+package io.mainstay.configuration.service;
+
+import io.mainstay.access.api.Quota;
+import io.mainstay.common.Check;
+import io.mainstay.common.HealthChecks;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.NodeServices;
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.DocumentPermissions;
+import io.mainstay.configuration.api.Documents;
+import io.mainstay.configuration.command.DocumentCommand;
+import io.mainstay.configuration.command.DocumentCommandCodec;
+import io.mainstay.configuration.command.StorageBounds;
+import io.mainstay.configuration.state.DocumentMachine;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.domain.DomainContext;
+import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Plugs configuration documents into a node. They are stored in the first services group, which every
+/// node hosts.
+public final class ConfigurationDomain implements Domain {
+    private static final int GROUP = GroupKind.SERVICES.id(1);
+
+    private static final Setting MAX_BYTES =
+            Setting.number(
+                    "documents.max-bytes",
+                    "0",
+                    "bytes",
+                    0,
+                    1L << 40,
+                    "Max size of the current versions of all documents, counted as their content plus about 700 bytes each. Above it, writes that add data are rejected. 0 means a quarter of the heap.");
+    private static final Setting HISTORY_BYTES =
+            Setting.number(
+                    "documents.history-bytes",
+                    "0",
+                    "bytes",
+                    0,
+                    1L << 40,
+                    "Max size of the past versions of all documents. Above it, those that were replaced first are dropped. 0 means a sixteenth of the heap.");
+    private static final Setting HISTORY_VERSIONS =
+            Setting.number(
+                    "documents.history-versions",
+                    "100",
+                    "",
+                    1,
+                    1_000,
+                    "Max past versions of one document.");
+    private static final Setting APPLICATION_GROUPS =
+            Setting.of(
+                    Setting.Type.LIST,
+                    "documents.application-groups",
+                    "",
+                    "Groups whose documents the role SERVICE may publish and remove, besides Dubbo's metadata; * for all groups.");
+
+    private final DocumentMachine machine = new DocumentMachine();
+    private final DomainContext context;
+    private @Nullable DocumentService service;
+
+    private ConfigurationDomain(DomainContext context) {
+        this.context = context;
+    }
+
+    public static DomainFactory factory() {
+        return new DomainFactory() {
+            @Override
+            public List<Setting> settings() {
+                return List.of(MAX_BYTES, HISTORY_BYTES, HISTORY_VERSIONS, APPLICATION_GROUPS);
+            }
+
+            @Override
+            public Domain open(DomainContext context) {
+                return new ConfigurationDomain(context);
+            }
+        };
+    }
+
+    @Override
+    public String name() {
+        return "configuration";
+    }
+
+    @Override
+    public List<StateMachine<?, ?>> machines(GroupInfo group) {
+        return group.id() == GROUP ? List.of(machine) : List.of();
+    }
+
+    @Override
+    public void start(RaftGroups groups) {
+        NodeServices services = context.services();
+        var cluster =
+                new DocumentService.Cluster(
+                        services.get(PeerRpc.class), this::isFinalized, this::nodeName);
+        service =
+                new DocumentService(
+                        groups.group(GROUP),
+                        machine,
+                        context.platform().clock(),
+                        cluster,
+                        policy());
+        service.tick();
+        service.monitor().registerCheck(services.get(HealthChecks.class));
+        services.get(ServiceRuntime.class).every(ServiceRuntime.TICK, service::tick);
+        services.register(Documents.class, service);
+    }
+
+    private DocumentService.Policy policy() {
+        SettingValues values = context.settings();
+        long heap = Runtime.getRuntime().maxMemory();
+        return new DocumentService.Policy(
+                new StorageBounds(
+                        bytesOr(MAX_BYTES, heap / 4),
+                        bytesOr(HISTORY_BYTES, heap / 16),
+                        values.intValue(HISTORY_VERSIONS.key()),
+                        Map.of()),
+                heap / 8,
+                context.services()
+                        .get(NamespaceQuota.Lookup.class)
+                        .of(Quota.DOCUMENTS.externalName()),
+                new DocumentPermissions(values.list(APPLICATION_GROUPS.key())));
+    }
+
+    private long bytesOr(Setting setting, long automatic) {
+        long configured = context.settings().number(setting.key());
+        return configured == 0 ? automatic : configured;
+    }
+
+    private boolean isFinalized() {
+        return context.placement().placement().level() >= DocumentCommandCodec.LEVEL;
+    }
+
+    private String nodeName(int node) {
+        var member = context.services().get(ClusterManager.class).members().byNode().get(node);
+        return member == null ? "node " + node : member.name();
+    }
+
+    /// Keeps a revision from before the restore from matching another version in a compare-and-set.
+    @Override
+    public void afterRestore() throws IOException {
+        if (isFinalized()) {
+            CompletableFuture<DocumentOutcome> outcome = new CompletableFuture<>();
+            service().write(new DocumentCommand.SkipRevisions(), outcome::complete);
+            if (!(outcome.join() instanceof DocumentOutcome.Done)) {
+                throw new IOException(
+                        "cannot advance the revision of documents after the restore: "
+                                + outcome.join());
+            }
+        }
+    }
+
+    @Override
+    public void registerMetrics(MetricRegistry meters) {
+        service().monitor().registerMetrics(meters);
+    }
+
+    private DocumentService service() {
+        return Check.present(service, "The configuration domain is not started");
+    }
+
+    @Override
+    public void close() {
+        // The service runtime stops the only periodic task.
+    }
+}

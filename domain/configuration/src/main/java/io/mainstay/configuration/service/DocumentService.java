@@ -1,0 +1,249 @@
+package io.mainstay.configuration.service;
+
+import io.mainstay.common.NamespaceQuota;
+import io.mainstay.configuration.api.DocumentAuthor;
+import io.mainstay.configuration.api.DocumentClient;
+import io.mainstay.configuration.api.DocumentDraft;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.DocumentListener;
+import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.DocumentOutcome.Done;
+import io.mainstay.configuration.api.DocumentOutcome.Reason;
+import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.DocumentPermissions;
+import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.Documents;
+import io.mainstay.configuration.api.ListenerReport;
+import io.mainstay.configuration.api.NamespaceTitle;
+import io.mainstay.configuration.api.Precondition;
+import io.mainstay.configuration.command.DocumentCommand;
+import io.mainstay.configuration.command.DocumentCommand.EndGray;
+import io.mainstay.configuration.command.DocumentCommand.PromoteGray;
+import io.mainstay.configuration.command.DocumentCommand.Publish;
+import io.mainstay.configuration.command.DocumentCommand.PutTitle;
+import io.mainstay.configuration.command.DocumentCommand.Remove;
+import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
+import io.mainstay.configuration.command.DocumentCommand.Rollback;
+import io.mainstay.configuration.command.DocumentCommandCodec;
+import io.mainstay.configuration.command.StorageBounds;
+import io.mainstay.configuration.service.DocumentReadBarrier.Freshness;
+import io.mainstay.configuration.state.DocumentMachine;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.platform.Clock;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/// Implements [Documents] on this node's replica of the state machine.
+final class DocumentService implements Documents {
+    private static final long MAX_PENDING_BYTES = 32L << 20;
+
+    /// @param isFinalized whether all nodes understand documents
+    record Cluster(PeerRpc rpc, BooleanSupplier isFinalized, IntFunction<String> nodeNames) {}
+
+    /// @param listenerBytes for the estimated heap of this node's listeners
+    record Policy(
+            StorageBounds bounds,
+            long listenerBytes,
+            NamespaceQuota quota,
+            DocumentPermissions permissions) {}
+
+    private final DocumentMachine machine;
+    private final Cluster cluster;
+    private final Policy policy;
+    private final CommandWriter<DocumentOutcome> writer;
+    private final DocumentReadBarrier barrier;
+    private final DocumentListenerTable listeners;
+    private final ListenerReporter reporter;
+    private final DocumentMonitor monitor;
+    private final AtomicBoolean isProbing = new AtomicBoolean();
+
+    DocumentService(
+            RaftGroup group, DocumentMachine machine, Clock clock, Cluster cluster, Policy policy) {
+        this.machine = machine;
+        this.cluster = cluster;
+        this.policy = policy;
+        writer = new CommandWriter<>(group, MachineId.DOCUMENTS, MAX_PENDING_BYTES);
+        barrier = new DocumentReadBarrier(group, cluster.rpc().transport(), clock);
+        listeners =
+                new DocumentListenerTable(machine::view, barrier::isInSync, policy.listenerBytes());
+        reporter = new ListenerReporter(listeners, machine::view, cluster);
+        monitor = new DocumentMonitor(machine::view, listeners, policy.bounds().maxBytes());
+        machine.observe(listeners::onPublished);
+    }
+
+    DocumentMonitor monitor() {
+        return monitor;
+    }
+
+    /// Expires reads, and finds out when this node is in sync again. One thread at a time.
+    void tick() {
+        barrier.expire();
+        if ((!barrier.isInSync() || listeners.hasDeferred()) && !isProbing.getAndSet(true)) {
+            barrier.await(
+                    freshness -> {
+                        isProbing.set(false);
+                        if (freshness == Freshness.CURRENT) {
+                            listeners.onCaughtUp();
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public DocumentPermissions permissions() {
+        return policy.permissions();
+    }
+
+    @Override
+    public void read(
+            Executor executor, Consumer<DocumentReader> ready, Consumer<String> unavailable) {
+        Freshness known = barrier.withoutWaiting();
+        if (known != null) {
+            serve(known, ready, unavailable);
+        } else {
+            barrier.await(
+                    freshness -> executor.execute(() -> serve(freshness, ready, unavailable)));
+        }
+    }
+
+    private void serve(
+            Freshness freshness, Consumer<DocumentReader> ready, Consumer<String> unavailable) {
+        monitor.onRead(freshness == Freshness.CURRENT);
+        switch (freshness) {
+            case CURRENT -> ready.accept(machine.view());
+            case STALE -> ready.accept(machine.view().unconfirmed());
+            case NOT_CAUGHT_UP ->
+                    unavailable.accept(
+                            "Documents are unavailable: this node has not caught up since it started; retry, or use another node");
+        }
+    }
+
+    @Override
+    public void publishAll(
+            List<DocumentDraft> drafts,
+            boolean skipConflicts,
+            DocumentAuthor author,
+            Consumer<DocumentOutcome> done) {
+        write(
+                new Publish(
+                        drafts,
+                        skipConflicts,
+                        author,
+                        boundsFor(drafts.stream().map(DocumentDraft::key).toList())),
+                done);
+    }
+
+    @Override
+    public void remove(
+            DocumentKey key,
+            Precondition precondition,
+            DocumentAuthor author,
+            Consumer<DocumentOutcome> done) {
+        write(new Remove(key, precondition, author, policy.bounds()), done);
+    }
+
+    @Override
+    public void rollback(
+            DocumentKey key,
+            long revision,
+            Precondition precondition,
+            DocumentAuthor author,
+            Consumer<DocumentOutcome> done) {
+        write(new Rollback(key, revision, precondition, author, boundsFor(List.of(key))), done);
+    }
+
+    @Override
+    public void endGray(
+            DocumentKey key,
+            String grayName,
+            DocumentAuthor author,
+            Consumer<DocumentOutcome> done) {
+        write(new EndGray(key, grayName, author, policy.bounds()), done);
+    }
+
+    @Override
+    public void promoteGray(
+            DocumentKey key,
+            String grayName,
+            Precondition precondition,
+            DocumentAuthor author,
+            Consumer<DocumentOutcome> done) {
+        write(new PromoteGray(key, grayName, precondition, author, policy.bounds()), done);
+    }
+
+    @Override
+    public void putTitle(NamespaceTitle title, Consumer<DocumentOutcome> done) {
+        write(new PutTitle(title), done);
+    }
+
+    @Override
+    public void removeNamespace(String namespace, Consumer<DocumentOutcome> done) {
+        write(new RemoveNamespace(namespace), done);
+    }
+
+    @Override
+    public DocumentListener openListener(DocumentClient client, Consumer<DocumentKey> onChange) {
+        return listeners.open(client, onChange);
+    }
+
+    @Override
+    public void listeners(DocumentKey key, Consumer<ListenerReport> done) {
+        // Clients are compared with this node's view, which should have the latest publish.
+        barrier.await(_ -> reporter.collect(key, done));
+    }
+
+    private StorageBounds boundsFor(List<DocumentKey> keys) {
+        Map<String, Long> quotas = new HashMap<>();
+        for (DocumentKey key : keys) {
+            long limit = policy.quota().limit(key.namespace());
+            if (limit != NamespaceQuota.UNLIMITED) {
+                quotas.put(key.namespace(), limit);
+            }
+        }
+        return policy.bounds().withQuotas(quotas);
+    }
+
+    void write(DocumentCommand command, Consumer<DocumentOutcome> done) {
+        Consumer<DocumentOutcome> counted =
+                outcome -> {
+                    monitor.onWrite(outcome instanceof Done);
+                    done.accept(outcome);
+                };
+        Rejected rejected =
+                cluster.isFinalized().getAsBoolean()
+                        ? DocumentValidator.check(command)
+                        : new Rejected(
+                                Reason.UNAVAILABLE,
+                                "Documents cannot be written until the upgrade is complete: run 'mainstay cluster finalize'");
+        if (rejected != null) {
+            counted.accept(rejected);
+            return;
+        }
+        ByteBuffer bytes = DocumentCommandCodec.encode(command);
+        if (bytes.remaining() > writer.maxCommandBytes()) {
+            counted.accept(DocumentValidator.batchTooLarge());
+            return;
+        }
+        // The other commands are small, and a bad release must be reversible on a full disk.
+        boolean mayUseDiskReserve = !(command instanceof Publish || command instanceof PutTitle);
+        writer.write(
+                new EncodedCommand(DocumentCommandCodec.LEVEL, bytes, mayUseDiskReserve),
+                result ->
+                        counted.accept(
+                                result.orElse(
+                                        message -> new Rejected(Reason.UNAVAILABLE, message),
+                                        DocumentOutcome.Unknown::new)));
+    }
+}

@@ -1,0 +1,151 @@
+package io.mainstay.configuration.service;
+
+import static io.mainstay.configuration.command.DocumentFieldCodec.readList;
+import static io.mainstay.configuration.command.DocumentFieldCodec.readMap;
+import static io.mainstay.configuration.command.DocumentFieldCodec.writeList;
+import static io.mainstay.configuration.command.DocumentFieldCodec.writeMap;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.configuration.api.Document;
+import io.mainstay.configuration.api.DocumentClient;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.ListenerReport;
+import io.mainstay.configuration.command.DocumentFieldCodec;
+import io.mainstay.configuration.service.DocumentListenerTable.ClientVersion;
+import io.mainstay.configuration.view.DocumentEntry;
+import io.mainstay.configuration.view.DocumentView;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.RpcTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Collects the listeners of a document from all nodes. Thread-safe.
+final class ListenerReporter {
+    private static final int MAX_CLIENTS_PER_NODE = 1_000;
+
+    /// @param total includes the clients that were left out
+    record NodeListeners(List<ClientVersion> clients, int total) {}
+
+    static final RpcMethod<DocumentKey, NodeListeners> LISTENERS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.DOCUMENT_LISTENERS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.Codec.ofFields(
+                            DocumentFieldCodec::writeKey, DocumentFieldCodec::readKey),
+                    RpcMethod.Codec.ofFields(ListenerReporter::write, ListenerReporter::read));
+
+    private final DocumentListenerTable table;
+    private final Supplier<DocumentView> views;
+    private final DocumentService.Cluster cluster;
+
+    ListenerReporter(
+            DocumentListenerTable table,
+            Supplier<DocumentView> views,
+            DocumentService.Cluster cluster) {
+        this.table = table;
+        this.views = views;
+        this.cluster = cluster;
+        cluster.rpc().serve(LISTENERS, (_, key, done) -> done.accept(local(key)));
+    }
+
+    void collect(DocumentKey key, Consumer<ListenerReport> done) {
+        if (cluster.isFinalized().getAsBoolean()) {
+            cluster.rpc()
+                    .callAll(
+                            LISTENERS,
+                            key,
+                            all -> done.accept(merge(key, all.byNode(), all.unresponsive())));
+        } else {
+            RpcTransport nodes = cluster.rpc().transport();
+            done.accept(merge(key, Map.of(nodes.self(), local(key)), nodes.others()));
+        }
+    }
+
+    private NodeListeners local(DocumentKey key) {
+        DocumentEntry entry = views.get().entry(key);
+        List<ClientVersion> all = new ArrayList<>(table.clientsOf(key));
+        all.sort(Comparator.comparing(one -> has(one, entry.resolve(one.client()))));
+        List<ClientVersion> listed = new ArrayList<>();
+        FieldWriter encoded = new FieldWriter(256);
+        for (ClientVersion one : all) {
+            writeClient(encoded, one);
+            if (listed.size() == MAX_CLIENTS_PER_NODE
+                    || encoded.bytesWritten() > PeerRpc.MAX_BYTES / 2) {
+                break;
+            }
+            listed.add(one);
+        }
+        return new NodeListeners(listed, all.size());
+    }
+
+    private ListenerReport merge(
+            DocumentKey key, Map<Integer, NodeListeners> byNode, Set<Integer> unreachable) {
+        DocumentEntry entry = views.get().entry(key);
+        Map<String, Long> revisionByMd5 = new HashMap<>();
+        for (Document version : entry.history()) {
+            if (version.operation() != Document.Operation.REMOVE) {
+                revisionByMd5.putIfAbsent(version.md5(), version.revision());
+            }
+        }
+        List<ListenerReport.Entry> clients = new ArrayList<>();
+        int total = 0;
+        for (Map.Entry<Integer, NodeListeners> node : byNode.entrySet()) {
+            String name = cluster.nodeNames().apply(node.getKey());
+            total += node.getValue().total();
+            for (ClientVersion one : node.getValue().clients()) {
+                Document expected = entry.resolve(one.client());
+                boolean isCurrent = has(one, expected);
+                long revision =
+                        isCurrent && expected != null
+                                ? expected.revision()
+                                : revisionByMd5.getOrDefault(one.md5(), 0L);
+                String gray = DocumentEntry.slotOf(expected == null ? null : expected.gray());
+                clients.add(
+                        new ListenerReport.Entry(
+                                name, one.client(), one.md5(), revision, isCurrent, gray));
+            }
+        }
+        clients.sort(Comparator.comparing(ListenerReport.Entry::isCurrent));
+        return new ListenerReport(
+                clients,
+                total,
+                unreachable.stream().map(cluster.nodeNames()::apply).sorted().toList());
+    }
+
+    private static boolean has(ClientVersion client, @Nullable Document version) {
+        return client.md5().equals(version == null ? "" : version.md5());
+    }
+
+    private static void write(FieldWriter out, NodeListeners listeners) {
+        writeList(out, listeners.clients(), ListenerReporter::writeClient);
+        out.number(listeners.total());
+    }
+
+    private static NodeListeners read(FieldReader in) {
+        return new NodeListeners(readList(in, ListenerReporter::readClient), (int) in.number());
+    }
+
+    private static void writeClient(FieldWriter out, ClientVersion one) {
+        DocumentClient client = one.client();
+        out.text(client.protocol()).text(client.address()).text(client.application());
+        writeMap(out, client.labels(), FieldWriter::text);
+        out.text(one.md5());
+    }
+
+    private static ClientVersion readClient(FieldReader in) {
+        return new ClientVersion(
+                new DocumentClient(in.text(), in.text(), in.text(), readMap(in, FieldReader::text)),
+                in.text());
+    }
+}

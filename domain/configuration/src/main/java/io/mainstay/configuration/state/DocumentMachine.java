@@ -1,0 +1,159 @@
+package io.mainstay.configuration.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.StoredInput;
+import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.DocumentOutcome.Done;
+import io.mainstay.configuration.api.DocumentOutcome.Effect;
+import io.mainstay.configuration.api.DocumentOutcome.Reason;
+import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.NamespaceTitle;
+import io.mainstay.configuration.command.DocumentCommand;
+import io.mainstay.configuration.command.DocumentCommand.EndGray;
+import io.mainstay.configuration.command.DocumentCommand.PromoteGray;
+import io.mainstay.configuration.command.DocumentCommand.Publish;
+import io.mainstay.configuration.command.DocumentCommand.PutTitle;
+import io.mainstay.configuration.command.DocumentCommand.Remove;
+import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
+import io.mainstay.configuration.command.DocumentCommand.Rollback;
+import io.mainstay.configuration.command.DocumentCommand.SkipRevisions;
+import io.mainstay.configuration.command.DocumentCommandCodec;
+import io.mainstay.configuration.view.DocumentView;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.zip.CRC32C;
+
+/// The state machine of all documents and namespace titles.
+public final class DocumentMachine implements StateMachine<DocumentCommand, DocumentOutcome> {
+    private static final int MAX_TITLES = 10_000;
+
+    private DocumentTable table = new DocumentTable();
+    private boolean isDirty;
+    private volatile DocumentView view = table.view();
+    private volatile BiConsumer<DocumentView, DocumentView> observer = (_, _) -> {};
+
+    /// Returns the last published view. Any thread.
+    public DocumentView view() {
+        return view;
+    }
+
+    /// Sets the callback that gets the previous and the new view, on the apply thread, once [#view] returns the new one.
+    public void observe(BiConsumer<DocumentView, DocumentView> newObserver) {
+        observer = newObserver;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.DOCUMENTS;
+    }
+
+    @Override
+    public DocumentCommand decode(int version, ByteBuffer command) {
+        return DocumentCommandCodec.decode(version, command);
+    }
+
+    @Override
+    public Applied<DocumentOutcome> apply(long offset, long timeMs, DocumentCommand command) {
+        isDirty = true;
+        return Applied.of(
+                switch (command) {
+                    case Publish(var drafts, var skipConflicts, var author, var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .publish(drafts, skipConflicts);
+                    case Remove(var key, var precondition, var author, var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .remove(key, precondition);
+                    case Rollback(
+                                    var key,
+                                    var revision,
+                                    var precondition,
+                                    var author,
+                                    var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .rollback(key, revision, precondition);
+                    case EndGray(var key, var name, var author, var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds).endGray(key, name);
+                    case PromoteGray(var key, var name, var precondition, var author, var bounds) ->
+                            new DocumentChange(table, timeMs, author, bounds)
+                                    .promoteGray(key, name, precondition);
+                    case PutTitle(var title) -> putTitle(title);
+                    case RemoveNamespace(var namespace) -> removeNamespace(namespace);
+                    case SkipRevisions _ -> {
+                        table.raiseRevision(timeMs);
+                        yield Done.of(0, Effect.UPDATED);
+                    }
+                });
+    }
+
+    private DocumentOutcome putTitle(NamespaceTitle title) {
+        var titles = table.view().titleByNamespace();
+        NamespaceTitle before = titles.get(title.namespace());
+        if (title.equals(before)) {
+            return Done.of(0, Effect.UNCHANGED);
+        }
+        if (before == null && titles.size() >= MAX_TITLES) {
+            return new Rejected(
+                    Reason.LIMIT, "Too many namespace titles (allowed: %d)".formatted(MAX_TITLES));
+        }
+        table.putTitle(title);
+        return Done.of(0, before == null ? Effect.CREATED : Effect.UPDATED);
+    }
+
+    private DocumentOutcome removeNamespace(String namespace) {
+        int count = table.count(namespace);
+        if (count > 0) {
+            return new Rejected(
+                    Reason.CONFLICT,
+                    "Namespace '%s' still has data (documents: %d)".formatted(namespace, count));
+        }
+        return Done.of(0, table.removeNamespace(namespace) ? Effect.REMOVED : Effect.UNCHANGED);
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        if (isDirty) {
+            isDirty = false;
+            DocumentView before = view;
+            view = table.view();
+            observer.accept(before, view);
+        }
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        frozenState().snapshot(sink);
+    }
+
+    @Override
+    public FrozenState frozenState() {
+        DocumentView frozen = table.view();
+        return sink -> DocumentSnapshotCodec.write(frozen, sink);
+    }
+
+    @Override
+    public void restore(int version, StoredInput section) {
+        Check.that(
+                version == DocumentSnapshotCodec.VERSION,
+                "document snapshot has unsupported version %d",
+                version);
+        table = new DocumentTable();
+        isDirty = true;
+        DocumentSnapshotCodec.read(new FieldReader(section), table);
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return DocumentSnapshotCodec.VERSION;
+    }
+
+    @Override
+    public long digest() {
+        CRC32C crc = new CRC32C();
+        snapshot(crc::update);
+        return crc.getValue();
+    }
+}
