@@ -152,6 +152,9 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
     <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
+    <nacos-1.version>1.4.8</nacos-1.version>
+    <nacos-2.version>2.5.1</nacos-2.version>
+    <nacos-3.version>3.1.1</nacos-3.version>
     <kafka-older.version>3.9.1</kafka-older.version>
     <zookeeper-of-kafka.version>3.8.4</zookeeper-of-kafka.version>
     <spring-boot.version>4.0.9</spring-boot.version>

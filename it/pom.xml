@@ -142,6 +142,38 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- Three versions of one library, for the class loaders of NacosClientVersion. -->
+          <execution>
+            <id>nacos-clients</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/nacos-clients</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>${nacos-1.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-api</artifactId><version>${nacos-1.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-common</artifactId><version>${nacos-1.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>${nacos-2.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client</artifactId><version>${nacos-3.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-auth-plugin</artifactId><version>${nacos-2.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-auth-plugin</artifactId><version>${nacos-3.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-encryption-plugin</artifactId><version>${nacos-2.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-encryption-plugin</artifactId><version>${nacos-3.version}</version></artifactItem>
+                <artifactItem><groupId>com.alibaba.nacos</groupId><artifactId>nacos-client-basic</artifactId><version>${nacos-3.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.httpcomponents</groupId><artifactId>httpasyncclient</artifactId><version>4.1.3</version></artifactItem>
+                <artifactItem><groupId>org.apache.httpcomponents</groupId><artifactId>httpcore-nio</artifactId><version>4.4.6</version></artifactItem>
+                <artifactItem><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>5.4.3</version></artifactItem>
+                <artifactItem><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>5.3.4</version></artifactItem>
+                <artifactItem><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5-h2</artifactId><version>5.3.4</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>simpleclient</artifactId><version>0.5.0</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>

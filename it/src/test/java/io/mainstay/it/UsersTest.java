@@ -245,7 +245,8 @@ class UsersTest {
                         "-X",
                         "kafka.port=0",
                         "-X",
-                        "seata.port=0");
+                        "seata.port=0",
+                        "nacos.port=0");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err())
                 .contains("mainstay: bind is 0.0.0.0")

@@ -20,10 +20,29 @@ public final class ReservedPorts {
 
     /// Reserves a free port.
     public static int reserve() {
+        return reserve(0);
+    }
+
+    /// Reserves a free port and the one `offset` above it, and returns the lower one.
+    public static int reservePair(int offset) {
+        while (true) {
+            int lower = reserve();
+            // Without SO_REUSEADDR, the probe also fails for a port that is only reserved.
+            try (Socket probe = new Socket()) {
+                probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), lower + offset));
+            } catch (IOException | IllegalArgumentException unavailable) {
+                continue;
+            }
+            reserve(lower + offset);
+            return lower;
+        }
+    }
+
+    private static int reserve(int port) {
         try {
             Socket socket = new Socket();
             socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             SOCKETS.add(socket);
             return socket.getLocalPort();
         } catch (IOException e) {

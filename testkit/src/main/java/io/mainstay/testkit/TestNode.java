@@ -26,6 +26,8 @@ public abstract class TestNode implements AutoCloseable {
                     "kafka-tls",
                     "seata");
 
+    private static final int NACOS_GRPC_OFFSET = 1_000;
+
     private final String scheme;
     private final String address;
 
@@ -45,6 +47,7 @@ public abstract class TestNode implements AutoCloseable {
                         .findFirst()
                         .orElse("127.0.0.1");
         LISTENERS.forEach(listener -> ports.put(listener, ReservedPorts.reserve()));
+        ports.put("nacos", ReservedPorts.reservePair(NACOS_GRPC_OFFSET));
     }
 
     /// Returns the `key=value` pairs that move every listener off its default port.
@@ -161,6 +164,16 @@ public abstract class TestNode implements AutoCloseable {
     /// Port of Seata's protocol on loopback; 0 if the node does not listen there.
     public int seataPort() {
         return port("seata");
+    }
+
+    /// Port of Nacos's HTTP API; gRPC is 1000 above it. 0 if the node does not listen there.
+    public int nacosPort() {
+        return port("nacos");
+    }
+
+    /// Returns the value for a Nacos client's `serverAddr`.
+    public String nacosAddress() {
+        return address + ":" + nacosPort();
     }
 
     /// Stops the node gracefully.

@@ -71,6 +71,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
                         "kafka-tls",
                         "dtm",
                         "dtm-grpc",
+                        "nacos",
                         "seata")) {
             command.addAll(List.of("-X", listener + ".port=0"));
         }

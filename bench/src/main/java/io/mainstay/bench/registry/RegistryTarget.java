@@ -70,6 +70,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
                         "kafka-tls",
                         "dtm",
                         "dtm-grpc",
+                        "nacos",
                         "rabbitmq",
                         "rabbitmq-metrics",
                         "seata",

@@ -49,6 +49,8 @@ public enum MachineId {
     DATA_GROUPS(23, FormatLevel.V0_3),
     /// Configuration documents; in the first services group.
     DOCUMENTS(24, FormatLevel.V0_3),
+    /// The key that signs login tokens; in `meta`.
+    SIGNING_KEY(26, FormatLevel.V0_3),
     /// The segments that a raft group has in the object store; in the data groups.
     TIERS(30, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.

@@ -17,6 +17,7 @@ import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
+import io.mainstay.server.node.NewDirectoryMarker;
 import io.mainstay.server.node.RestoreMarker;
 
 import org.jspecify.annotations.Nullable;
@@ -214,6 +215,7 @@ public final class BackupRestorer {
             forceNewCluster();
         }
         RestoreMarker.write(disk);
+        NewDirectoryMarker.write(disk);
         disk.delete(UNFINISHED_MARKER);
         disk.syncDirectory("");
     }

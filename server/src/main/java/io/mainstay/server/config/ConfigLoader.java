@@ -275,7 +275,13 @@ public final class ConfigLoader {
 
     private void validateUniquePorts(ResolvedConfig all) {
         Map<Integer, HeadPort> owners = new HashMap<>();
-        for (HeadPort head : settings.ports()) {
+        // A listener that the operator has not asked for leaves its default port to the others.
+        List<HeadPort> ports =
+                settings.modules().heads().stream()
+                        .filter(head -> !head.isOptInAfterUpgrade() || head.isConfigured(all))
+                        .flatMap(head -> head.ports().stream())
+                        .toList();
+        for (HeadPort head : ports) {
             int port = head.port(all);
             if (port == 0 || !head.isEnabled(all)) {
                 continue;

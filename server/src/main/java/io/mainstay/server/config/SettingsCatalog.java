@@ -6,7 +6,6 @@ import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.HeadFactory;
-import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.group.RaftGroups;
@@ -74,11 +73,6 @@ public final class SettingsCatalog {
     /// Returns the settings in the order of the reference page.
     public List<Setting> all() {
         return List.copyOf(byKey.values());
-    }
-
-    /// Returns every port that a head can listen on.
-    List<HeadPort> ports() {
-        return modules.heads().stream().flatMap(head -> head.ports().stream()).toList();
     }
 
     public @Nullable Setting find(String key) {

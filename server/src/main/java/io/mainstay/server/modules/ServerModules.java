@@ -13,6 +13,7 @@ import io.mainstay.head.gateway.GatewayHeadFactory;
 import io.mainstay.head.grpc.GrpcHeadFactory;
 import io.mainstay.head.http.HttpHeadFactory;
 import io.mainstay.head.kafka.KafkaHeadFactory;
+import io.mainstay.head.nacos.NacosHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
@@ -57,7 +58,8 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new ZooKeeperHeadFactory(),
                             new DtmHeadFactory(),
                             new DtmGrpcHeadFactory(),
-                            new SeataHeadFactory()));
+                            new SeataHeadFactory(),
+                            new NacosHeadFactory()));
 
     public ServerModules {
         domains = List.copyOf(domains);

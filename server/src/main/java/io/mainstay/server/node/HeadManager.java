@@ -60,6 +60,16 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
             if (!factory.isEnabled(headContext.settings())) {
                 continue;
             }
+            if (factory.isOptInAfterUpgrade()
+                    && !factory.isConfigured(headContext.settings())
+                    && !NewDirectoryMarker.exists(headContext.platform().disk())) {
+                String id = factory.ports().getFirst().id();
+                LOG.info(
+                        "The {} listener is off on an upgraded node; set {}.enabled=true to open it",
+                        id,
+                        id);
+                continue;
+            }
             if (factory.requiresDataReplica()) {
                 dataFactories.add(factory);
             }

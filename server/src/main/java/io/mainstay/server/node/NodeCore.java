@@ -14,6 +14,7 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SeedNodes;
 import io.mainstay.kernel.controller.PlacementConfig;
 import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -143,6 +144,9 @@ public record NodeCore(
                             + ": stop it, or give this node its own directory (--data)");
         }
         parts.add(lock);
+        if (!NodeIdentity.exists(platform.disk())) {
+            NewDirectoryMarker.write(platform.disk());
+        }
         progress.step("reading the journal");
         SegmentedJournal journal =
                 SegmentedJournal.open(

@@ -56,7 +56,9 @@ class PlaintextPortsTest {
                         "rabbitmq",
                         "rabbitmq-metrics",
                         "dtm",
-                        "dtm-grpc");
+                        "dtm-grpc",
+                        "nacos",
+                        "nacos-grpc");
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
+import io.mainstay.access.command.SigningKeyCommand;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.configuration.command.DocumentCommand;
 import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.state.DocumentMachine;
@@ -235,6 +237,11 @@ final class MachineCatalog {
                             QuotaCommand.class,
                             QuotaCommand::encode,
                             _ -> QuotaCommand.LEVEL),
+                    GoldenMachine.of(
+                            SigningKeyMachine::new,
+                            SigningKeyCommand.class,
+                            SigningKeyCommand::encode,
+                            _ -> SigningKeyCommand.LEVEL),
                     GoldenMachine.of(
                             SharesMachine::new,
                             ShareCommand.class,

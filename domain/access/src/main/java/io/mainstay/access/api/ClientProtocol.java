@@ -21,7 +21,9 @@ public enum ClientProtocol implements NumberedEnum {
     ZOOKEEPER(8),
     /// dtm's API, over HTTP and gRPC.
     DTM(9),
-    SEATA(10);
+    SEATA(10),
+    /// Nacos's API, over HTTP and gRPC.
+    NACOS(11);
 
     private final int number;
 

@@ -1,8 +1,10 @@
 package io.mainstay.access.service;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -19,6 +21,7 @@ import java.util.Locale;
 public final class AccessDomain implements Domain {
 
     private final AccessMachine machine = new AccessMachine();
+    private final SigningKeyMachine signingKey = new SigningKeyMachine();
     private final DomainContext context;
 
     private AccessDomain(DomainContext context) {
@@ -36,11 +39,15 @@ public final class AccessDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return group.kind() == GroupKind.META ? List.of(machine) : List.of();
+        return group.kind() == GroupKind.META ? List.of(machine, signingKey) : List.of();
     }
 
     @Override
     public void start(RaftGroups groups) {
+        context.services()
+                .register(
+                        LoginTokens.class,
+                        new LoginTokenSigner(groups.meta(), machine, signingKey));
         context.services()
                 .register(
                         AccessControl.class,

@@ -55,12 +55,21 @@ public interface HeadFactory {
 
     /// Returns whether a port conflict is tolerated with these settings.
     default boolean toleratesPortConflict(SettingValues values) {
-        return toleratesPortConflict()
-                && ports().stream()
-                        .noneMatch(
-                                port ->
-                                        values.isExplicitlySet(port.id() + ".port")
-                                                || values.isExplicitlySet(port.id() + ".enabled"));
+        return toleratesPortConflict() && !isConfigured(values);
+    }
+
+    /// Returns whether the head stays off on a data directory of 0.2.0 or earlier until it [is configured][#isConfigured].
+    default boolean isOptInAfterUpgrade() {
+        return false;
+    }
+
+    /// Returns whether a key of one of the head's ports is set.
+    default boolean isConfigured(SettingValues values) {
+        return ports().stream()
+                .anyMatch(
+                        port ->
+                                values.isExplicitlySet(port.id() + ".port")
+                                        || values.isExplicitlySet(port.id() + ".enabled"));
     }
 
     /// Returns whether the head's clients need topics or transactions. Such a head does not listen

@@ -10,14 +10,24 @@ public final class PortUnavailableException extends IOException {
 
     private static final Map<Integer, String> WELL_KNOWN_OWNERS =
             Map.of(
-                    8761, "a Eureka server",
-                    8700, "another Mainstay node",
-                    8080, "a web application",
-                    8848, "a Nacos server",
-                    8500, "a Consul agent",
-                    15672, "a RabbitMQ broker",
-                    9092, "a Kafka broker",
-                    2181, "a ZooKeeper server");
+                    8761,
+                    "a Eureka server",
+                    8700,
+                    "another Mainstay node",
+                    8080,
+                    "a web application",
+                    8848,
+                    "a Nacos server",
+                    9848,
+                    "a Nacos server",
+                    8500,
+                    "a Consul agent",
+                    15672,
+                    "a RabbitMQ broker",
+                    9092,
+                    "a Kafka broker",
+                    2181,
+                    "a ZooKeeper server");
 
     PortUnavailableException(String message, Throwable cause) {
         super(message, cause);

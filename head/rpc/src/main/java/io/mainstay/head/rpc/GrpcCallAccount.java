@@ -48,6 +48,11 @@ public final class GrpcCallAccount extends ServerStreamTracer {
         return connection.traffic();
     }
 
+    /// Closes the socket, with all its calls. Also works after this call has ended.
+    public void closeConnection() {
+        connection.close();
+    }
+
     /// The first message was counted when the call started.
     @Override
     public void inboundMessage(int number) {

@@ -51,7 +51,10 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     /// Returns a negotiator that guards each connection. gRPC has no other access to a connection's pipeline.
     static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
-            GrpcBudget budget, ProtocolTraffic protocol, @Nullable SslContext tls) {
+            GrpcBudget budget,
+            ProtocolTraffic protocol,
+            @Nullable SslContext tls,
+            boolean isTlsOptional) {
         var delegate =
                 tls == null
                         ? InternalProtocolNegotiators.serverPlaintext()
@@ -64,8 +67,15 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-                return new GrpcConnectionGuard(
-                        budget, protocol, tls != null, http2, delegate.newHandler(http2));
+                ChannelHandler negotiation =
+                        tls != null && isTlsOptional
+                                ? new OptionalTlsNegotiation(
+                                        () -> delegate.newHandler(http2),
+                                        () ->
+                                                InternalProtocolNegotiators.serverPlaintext()
+                                                        .newHandler(http2))
+                                : delegate.newHandler(http2);
+                return new GrpcConnectionGuard(budget, protocol, tls != null, http2, negotiation);
             }
 
             @Override

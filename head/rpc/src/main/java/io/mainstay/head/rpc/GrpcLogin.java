@@ -75,12 +75,7 @@ public final class GrpcLogin {
                     });
             return;
         }
-        Principal user =
-                login.hasCertificate()
-                                || (authenticator.isRequired()
-                                        && RELAY_HEADERS.stream().noneMatch(headers::containsKey))
-                        ? login.implicitUser()
-                        : null;
+        Principal user = implicitUser(authenticator, login, headers);
         if (!authenticator.isRequired()) {
             done.accept(new AuthResult.Granted(user == null ? Principal.ANONYMOUS : user));
         } else if (header == null && user != null) {
@@ -90,5 +85,14 @@ public final class GrpcLogin {
         } else {
             deny.run();
         }
+    }
+
+    static @Nullable Principal implicitUser(
+            Authenticator authenticator, ClientLogin login, Metadata headers) {
+        return login.hasCertificate()
+                        || (authenticator.isRequired()
+                                && RELAY_HEADERS.stream().noneMatch(headers::containsKey))
+                ? login.implicitUser()
+                : null;
     }
 }

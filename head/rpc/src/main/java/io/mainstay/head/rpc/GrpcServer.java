@@ -2,7 +2,6 @@ package io.mainstay.head.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerBuilder;
 import io.grpc.ServerStreamTracer;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
@@ -69,13 +68,13 @@ public final class GrpcServer implements Head {
     private final GrpcBudget budget;
     private final ProtocolTraffic traffic;
     private final CallLimits limits;
-    private final Consumer<ServerBuilder<?>> protocol;
+    private final Consumer<NettyServerBuilder> protocol;
     private final List<Server> servers = new CopyOnWriteArrayList<>();
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
 
     /// @param protocol adds the services to the server of each port
     public GrpcServer(
-            ProtocolTraffic traffic, CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
+            ProtocolTraffic traffic, CallLimits limits, Consumer<NettyServerBuilder> protocol) {
         this(GrpcBudget.SHARED, traffic, limits, protocol);
     }
 
@@ -83,7 +82,7 @@ public final class GrpcServer implements Head {
             GrpcBudget budget,
             ProtocolTraffic traffic,
             CallLimits limits,
-            Consumer<ServerBuilder<?>> protocol) {
+            Consumer<NettyServerBuilder> protocol) {
         this.budget = budget;
         this.traffic = traffic;
         this.limits = limits;
@@ -110,11 +109,38 @@ public final class GrpcServer implements Head {
     public void listen(
             String id, String host, int port, @Nullable TlsKeyFiles tls, @Nullable Path clientCa)
             throws PortUnavailableException {
+        listen(id, host, port, tls, clientCa, false);
+    }
+
+    /// Opens a port that accepts both TLS and plaintext during a migration, for clients that cannot be given a second port.
+    ///
+    /// @param encryptedLike the port whose TLS rules apply
+    public void listenOnOnePort(String id, HeadContext context, HeadPort encryptedLike, int port)
+            throws PortUnavailableException {
+        SettingValues settings = context.settings();
+        listen(
+                id,
+                context.host(),
+                port,
+                context.tls(),
+                TlsSettings.clientCa(settings),
+                encryptedLike.acceptsPlaintext(settings));
+    }
+
+    private void listen(
+            String id,
+            String host,
+            int port,
+            @Nullable TlsKeyFiles tls,
+            @Nullable Path clientCa,
+            boolean isTlsOptional)
+            throws PortUnavailableException {
         try {
             Server server =
                     build(
                                     new InetSocketAddress(host, port),
-                                    tls == null ? null : sslContext(tls, clientCa))
+                                    tls == null ? null : sslContext(tls, clientCa),
+                                    isTlsOptional)
                             .start();
             servers.add(server);
             endpoints.add(new Endpoint(id, tls == null ? "http" : "https", host, server.getPort()));
@@ -130,11 +156,13 @@ public final class GrpcServer implements Head {
         }
     }
 
-    private Server build(InetSocketAddress address, @Nullable SslContext tls) {
+    private Server build(
+            InetSocketAddress address, @Nullable SslContext tls, boolean isTlsOptional) {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(address)
                         .directExecutor()
-                        .protocolNegotiator(GrpcConnectionGuard.negotiator(budget, traffic, tls))
+                        .protocolNegotiator(
+                                GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))
                         .addStreamTracerFactory(ACCOUNTS)
                         .withChildOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,

@@ -1,5 +1,6 @@
 package io.mainstay.head.rpc;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /// A gRPC call with one request and one response. It counts against the node's memory limits until
 /// its handler responds, even if the client cancels it. Confined to the connection's event loop.
@@ -32,27 +35,49 @@ public final class UnaryCall {
     }
 
     private final ServerCall<byte[], byte[]> call;
+    private final Metadata headers;
     private final GrpcCallAccount account = GrpcCallAccount.current();
     private Runnable releaseHold = () -> {};
     private boolean isEnded;
 
-    private UnaryCall(ServerCall<byte[], byte[]> call) {
+    private UnaryCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+        this.headers = headers;
+        account.keepInput();
         this.call = call;
     }
 
     /// Defines a method for a [GrpcServer].
     public static ServerMethodDefinition<byte[], byte[]> method(
             String service, String name, Authenticator authenticator, Handler handler) {
+        return define(service, name, call -> call.start(authenticator, handler));
+    }
+
+    /// Defines a method whose credentials are inside its request, so that the handler must authenticate.
+    public static ServerMethodDefinition<byte[], byte[]> methodWithoutLogin(
+            String service, String name, BiConsumer<UnaryCall, byte[]> handler) {
+        return define(
+                service,
+                name,
+                call -> {
+                    RequestReader reader =
+                            call
+                            .new RequestReader((_, _, request) -> handler.accept(call, request));
+                    reader.onAuthenticated(new AuthResult.Granted(Principal.ANONYMOUS));
+                    return reader;
+                });
+    }
+
+    private static ServerMethodDefinition<byte[], byte[]> define(
+            String service, String name, Function<UnaryCall, RequestReader> start) {
         return ServerMethodDefinition.create(
                 MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
                         .setType(MethodDescriptor.MethodType.UNARY)
                         .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
                         .build(),
-                (call, headers) -> new UnaryCall(call).start(authenticator, headers, handler));
+                (call, headers) -> start.apply(new UnaryCall(call, headers)));
     }
 
-    private RequestReader start(Authenticator authenticator, Metadata headers, Handler handler) {
-        account.keepInput();
+    private RequestReader start(Authenticator authenticator, Handler handler) {
         RequestReader reader = new RequestReader(handler);
         Runnable release = account.hold();
         GrpcLogin.authenticate(
@@ -86,6 +111,20 @@ public final class UnaryCall {
             LOG.error("Failed to handle {}", call.getMethodDescriptor().getFullMethodName(), error);
             end(Status.INTERNAL);
         }
+    }
+
+    /// Returns the attributes of the call's connection.
+    public Attributes attributes() {
+        return call.getAttributes();
+    }
+
+    public GrpcCallAccount account() {
+        return account;
+    }
+
+    /// Returns the user of the client's certificate or address, or `null`.
+    public @Nullable Principal implicitUser(Authenticator authenticator) {
+        return GrpcLogin.implicitUser(authenticator, GrpcLogin.of(authenticator, call), headers);
     }
 
     public ClientTraffic traffic() {

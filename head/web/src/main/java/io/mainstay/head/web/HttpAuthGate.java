@@ -81,9 +81,7 @@ public final class HttpAuthGate {
         String header = request.headers().get(HttpHeaders.AUTHORIZATION);
         AuthCredentials credentials = AuthCredentials.parse(header);
         if (credentials != null) {
-            ClientLogin login = login(authenticator, request);
-            new PendingLogin(request, INVALID_CREDENTIALS, onAuthenticated)
-                    .start(done -> verify(request, login, credentials, done));
+            authenticate(request, credentials, onAuthenticated);
         } else if (!authenticator.isRequired()) {
             Principal user =
                     request.isSSL() && !isCrossSite(request)
@@ -95,6 +93,16 @@ public final class HttpAuthGate {
         } else {
             rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
         }
+    }
+
+    /// Authenticates the request with credentials that its protocol sends in its own way.
+    public void authenticate(
+            HttpServerRequest request,
+            AuthCredentials credentials,
+            Handler<Principal> onAuthenticated) {
+        ClientLogin login = login(authenticator, request);
+        new PendingLogin(request, INVALID_CREDENTIALS, onAuthenticated)
+                .start(done -> verify(request, login, credentials, done));
     }
 
     private static void admit(

@@ -1,0 +1,75 @@
+package io.mainstay.head.nacos;
+
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.nacos.transport.NacosRoutes;
+import io.mainstay.head.nacos.transport.NacosServer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Adds the Nacos listeners to a node.
+public final class NacosHeadFactory implements HeadFactory {
+    private static final HeadPort PORT =
+            new HeadPort(
+                    "nacos",
+                    8848,
+                    "Nacos's HTTP API, with gRPC on this port + 1000",
+                    HeadPort.Encryption.WITH_CERTIFICATE);
+
+    @Override
+    public List<HeadPort> ports() {
+        return List.of(PORT);
+    }
+
+    @Override
+    public List<SettingViolation> check(SettingValues values) {
+        return PORT.port(values) <= NacosServer.MAX_HTTP_PORT
+                ? List.of()
+                : List.of(
+                        new SettingViolation(
+                                "nacos.port",
+                                "nacos.port is %d, allowed: up to %d, because gRPC uses this port + 1000"
+                                        .formatted(PORT.port(values), NacosServer.MAX_HTTP_PORT)));
+    }
+
+    @Override
+    public Map<String, Integer> plaintextPorts(SettingValues values) {
+        Map<String, Integer> ports = new LinkedHashMap<>(HeadFactory.super.plaintextPorts(values));
+        Integer http = ports.get(PORT.id());
+        if (http != null) {
+            ports.put(NacosServer.GRPC_ID, http == 0 ? 0 : http + NacosServer.GRPC_PORT_OFFSET);
+        }
+        return ports;
+    }
+
+    @Override
+    public boolean toleratesPortConflict() {
+        return true;
+    }
+
+    @Override
+    public boolean isOptInAfterUpgrade() {
+        return true;
+    }
+
+    @Override
+    public Head start(HeadContext context) throws IOException {
+        NacosRoutes routes = new NacosRoutes();
+        List<AutoCloseable> parts = new ArrayList<>();
+        try {
+            NacosServer server = NacosServer.start(context, PORT, routes);
+            return new NacosHead(server, parts);
+        } catch (IOException | RuntimeException failed) {
+            NacosHead.closeAll(parts);
+            throw failed;
+        }
+    }
+}

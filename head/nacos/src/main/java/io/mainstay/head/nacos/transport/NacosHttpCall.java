@@ -1,0 +1,171 @@
+package io.mainstay.head.nacos.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mainstay.access.api.Principal;
+import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.head.nacos.wire.NacosFields;
+import io.mainstay.head.nacos.wire.NacosJson;
+import io.mainstay.head.web.HttpResponses;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+
+/// A request on the HTTP port, with its complete body.
+public final class NacosHttpCall extends NacosCall {
+    private static final String JSON = "application/json;charset=UTF-8";
+    private static final String TEXT = "text/plain;charset=UTF-8";
+
+    private final HttpServerRequest request;
+    private final Context loop = Vertx.currentContext();
+    private NacosFields fields;
+    private byte[] upload;
+
+    NacosHttpCall(
+            HttpServerRequest request, Principal principal, NacosFields fields, byte[] upload) {
+        super(principal);
+        this.request = request;
+        this.fields = fields;
+        this.upload = upload;
+    }
+
+    public HttpServerRequest request() {
+        return request;
+    }
+
+    /// Returns the version of the API: 1, 2 or 3.
+    public int version() {
+        return version(request);
+    }
+
+    private static int version(HttpServerRequest request) {
+        String path = String.valueOf(request.path());
+        return path.contains("/v3/") ? 3 : path.contains("/v2/") ? 2 : 1;
+    }
+
+    /// Returns the parameters of the query and of the form.
+    @Override
+    public NacosFields fields() {
+        return fields;
+    }
+
+    /// Returns the part `file` of a multipart form, or a JSON body; empty if there is neither.
+    public byte[] upload() {
+        return upload;
+    }
+
+    /// Frees the parameters and the upload of a call that waits for long.
+    public void discardInput() {
+        fields = NacosFields.EMPTY;
+        upload = new byte[0];
+    }
+
+    @Override
+    public String header(String name) {
+        return Objects.requireNonNullElse(request.getHeader(name), "");
+    }
+
+    @Override
+    public String clientIp() {
+        String forwarded = header("X-Forwarded-For").split(",", 2)[0].strip();
+        String reported = forwarded.isEmpty() ? header("X-Real-IP") : forwarded;
+        return ClientSetup.addressOr(reported, remoteIp());
+    }
+
+    @Override
+    public String remoteIp() {
+        return request.remoteAddress().hostAddress();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            loop.runOnContext(_ -> runOrFail(task));
+        } catch (RejectedExecutionException stopped) {
+            // The server has closed the connection.
+        }
+    }
+
+    public void text(String body) {
+        text(body.getBytes(UTF_8));
+    }
+
+    public void text(byte[] body) {
+        respond(TEXT, body);
+    }
+
+    public void json(byte[] body) {
+        respond(JSON, body);
+    }
+
+    public void respond(String contentType, byte[] body) {
+        send(request, 200, contentType, body);
+    }
+
+    /// Responds with a value in the envelope of v2 and v3.
+    public void result(NacosJson.Writer data) {
+        result(0, "success", data);
+    }
+
+    /// Responds with status 200 and any envelope.
+    public void result(int code, @Nullable String message, NacosJson.Writer data) {
+        json(envelope(code, message, data));
+    }
+
+    /// Responds with a value: bare in v1, otherwise in the envelope.
+    public void value(NacosJson.Writer data) {
+        if (version() == 1) {
+            json(NacosJson.value(data));
+        } else {
+            result(data);
+        }
+    }
+
+    @Override
+    public void fail(NacosException error) {
+        fail(request, error);
+    }
+
+    static void fail(HttpServerRequest request, NacosException error) {
+        int status = error.kind().status();
+        if (version(request) == 1) {
+            send(request, status, TEXT, error.getMessage().getBytes(UTF_8));
+        } else {
+            send(
+                    request,
+                    status,
+                    JSON,
+                    envelope(
+                            error.code(),
+                            error.kind().summary(),
+                            out -> out.writeString(error.getMessage())));
+        }
+    }
+
+    private static byte[] envelope(int code, @Nullable String message, NacosJson.Writer data) {
+        return NacosJson.object(
+                out -> {
+                    out.writeNumberProperty("code", code);
+                    out.writeStringProperty("message", message);
+                    data.write(out.writeName("data"));
+                });
+    }
+
+    private static void send(
+            HttpServerRequest request, int status, String contentType, byte[] body) {
+        HttpServerResponse response = request.response();
+        if (!response.ended() && !response.closed()) {
+            response.setStatusCode(status)
+                    .putHeader("Content-Type", contentType)
+                    .putHeader("X-Content-Type-Options", "nosniff");
+            HttpResponses.end(request, Buffer.buffer(body));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.mainstay.head.nacos.wire;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// An encoded gRPC message. Immutable, so that one encoding serves any number of connections.
+public final class NacosMessage {
+    private static final AtomicLong LAST_PUSH_ID = new AtomicLong();
+
+    private final byte[] bytes;
+    private final String requestId;
+
+    private NacosMessage(String type, String requestId, NacosJson.Writer fields) {
+        this.bytes = NacosPayload.encode(type, NacosJson.object(fields));
+        this.requestId = requestId;
+    }
+
+    /// Returns a successful response.
+    public static NacosMessage response(String type, NacosJson.Writer fields) {
+        return new NacosMessage(
+                type,
+                "",
+                out -> {
+                    out.writeNumberProperty("resultCode", 200);
+                    out.writeNumberProperty("errorCode", 0);
+                    out.writeBooleanProperty("success", true);
+                    fields.write(out);
+                });
+    }
+
+    public static NacosMessage error(String type, int errorCode, String message) {
+        return error(type, errorCode, message, _ -> {});
+    }
+
+    public static NacosMessage error(
+            String type, int errorCode, String message, NacosJson.Writer fields) {
+        return new NacosMessage(
+                type,
+                "",
+                out -> {
+                    out.writeNumberProperty("resultCode", 500);
+                    out.writeNumberProperty("errorCode", errorCode);
+                    out.writeBooleanProperty("success", false);
+                    out.writeStringProperty("message", message);
+                    fields.write(out);
+                });
+    }
+
+    /// Returns a request to clients. Its id belongs to the message, and is the same on every connection.
+    public static NacosMessage push(String type, NacosJson.Writer fields) {
+        String id = Long.toString(LAST_PUSH_ID.incrementAndGet());
+        return new NacosMessage(
+                type,
+                id,
+                out -> {
+                    out.writeStringProperty("requestId", id);
+                    out.writeObjectPropertyStart("headers").writeEndObject();
+                    fields.write(out);
+                });
+    }
+
+    /// Returns the array itself, which the caller must not modify.
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    public int size() {
+        return bytes.length;
+    }
+
+    /// Returns the id that the client repeats in its ack; empty for a response.
+    public String requestId() {
+        return requestId;
+    }
+}
