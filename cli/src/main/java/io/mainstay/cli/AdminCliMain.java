@@ -3,6 +3,7 @@ package io.mainstay.cli;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
+import io.mainstay.cli.document.DocumentCli;
 import io.mainstay.cli.gateway.RouteCli;
 import io.mainstay.cli.job.JobCli;
 import io.mainstay.cli.log.TopicAndGroupCommands;
@@ -46,6 +47,7 @@ public final class AdminCliMain {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
+                        .add("document", DocumentCli::new)
                         .add("transaction", TransactionCli::new)
                         .add("job", JobCli::new)
                         .add("backup", BackupCommand::new)

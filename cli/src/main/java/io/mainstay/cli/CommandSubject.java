@@ -9,6 +9,7 @@ import java.util.List;
 public enum CommandSubject {
     NODES("Nodes and cluster", "start status top cluster config doctor backup restore journal"),
     SERVICES("Service registry and gateway", "registry route"),
+    DOCUMENTS("Configuration documents", "document"),
     QUEUES(
             "Queues",
             "queue exchange binding vhost policy connection definitions publish peek consume tail"),

@@ -20,6 +20,7 @@ record CompletionEndpoint(String path, String nameField) {
             case "EXCHANGE" -> new CompletionEndpoint("/messaging/exchanges" + scope, "name");
             case "POLICY" -> new CompletionEndpoint("/messaging/policies" + scope, "name");
             case "ROUTE" -> new CompletionEndpoint("/gateway/routes?", "id");
+            case "DOCUMENT" -> new CompletionEndpoint("/documents" + scope, "name");
             case "VHOST" -> new CompletionEndpoint("/messaging/vhosts?", "name");
             case "USER", "NAME" -> new CompletionEndpoint("/users?", "name");
             case "NAMESPACE" -> new CompletionEndpoint("/registry/namespaces?", "namespace");

@@ -10,6 +10,7 @@ import io.mainstay.cli.VersionCommand;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
+import io.mainstay.cli.document.DocumentCli;
 import io.mainstay.cli.gateway.RouteCli;
 import io.mainstay.cli.job.JobCli;
 import io.mainstay.cli.log.TopicAndGroupCommands;
@@ -114,6 +115,7 @@ public final class Main implements Runnable {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
+                        .add("document", DocumentCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)

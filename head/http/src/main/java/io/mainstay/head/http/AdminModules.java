@@ -3,6 +3,7 @@ package io.mainstay.head.http;
 import io.mainstay.head.http.access.AccessRoutes;
 import io.mainstay.head.http.cluster.ClusterRoutes;
 import io.mainstay.head.http.coordination.CoordinationRoutes;
+import io.mainstay.head.http.documents.DocumentRoutes;
 import io.mainstay.head.http.gateway.GatewayRoutes;
 import io.mainstay.head.http.messaging.MessagingRoutes;
 import io.mainstay.head.http.node.NodeRoutes;
@@ -30,6 +31,7 @@ final class AdminModules {
                     TopicRoutes::of,
                     CoordinationRoutes::of,
                     GatewayRoutes::of,
+                    DocumentRoutes::of,
                     TransactionRoutes::of);
 
     private AdminModules() {}

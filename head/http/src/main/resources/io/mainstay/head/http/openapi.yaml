@@ -34,6 +34,8 @@ tags:
     description: Namespaces and their quotas.
   - name: registry
     description: Services and their instances.
+  - name: documents
+    description: Configuration documents. Their namespaces need not be created.
   - name: transactions
     description: Global transactions across services. Clients begin them on the `dtm` listener.
   - name: messaging
@@ -1043,6 +1045,345 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    get:
+      tags: [documents]
+      operationId: documents
+      summary: Lists the documents without their contents. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyGroup"
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The main version of each document, or a gray one if it has no other.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DocumentVersion" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+    get:
+      tags: [documents]
+      operationId: document
+      summary: Returns the current versions of a document. Requires the OPERATOR or SERVICE role.
+      responses:
+        "200":
+          description: The versions with their contents.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DocumentDetails" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    put:
+      tags: [documents]
+      operationId: publishDocument
+      summary: Checks the syntax and publishes the main version or a gray one. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/IfDocumentRevision"
+        - $ref: "#/components/parameters/SkipCheck"
+        - $ref: "#/components/parameters/DocumentSource"
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/DocumentDraft" } } }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [documents]
+      operationId: deleteDocument
+      summary: Deletes a document with its gray versions, and keeps its history. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/IfDocumentRevision"
+        - $ref: "#/components/parameters/DocumentSource"
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/preview:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+    post:
+      tags: [documents]
+      operationId: previewDocument
+      summary: Checks a draft and compares it, without publishing it. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/DocumentDraft" } } }
+      responses:
+        "200":
+          description: The diff and the first syntax error.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DocumentPreview" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/versions:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+    get:
+      tags: [documents]
+      operationId: documentVersions
+      summary: Lists the retained versions, also of a deleted document. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The versions without their contents, newest first.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DocumentVersion" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/versions/{revision}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+      - $ref: "#/components/parameters/DocumentRevision"
+    get:
+      tags: [documents]
+      operationId: documentVersion
+      summary: Returns one version. Requires the OPERATOR or SERVICE role.
+      responses:
+        "200":
+          description: The version with its content.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DocumentVersion" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [documents]
+      operationId: rollBackDocument
+      summary: Publishes the content and metadata of this version as the main version. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/IfDocumentRevision"
+        - $ref: "#/components/parameters/DocumentSource"
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/versions/{revision}/diff:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+      - $ref: "#/components/parameters/DocumentRevision"
+    get:
+      tags: [documents]
+      operationId: documentDiff
+      summary: Compares the contents of two versions. Requires the OPERATOR or SERVICE role.
+      parameters:
+        - { name: from, in: query, description: "The old revision; 0 for an empty content. Default: the main version before this one.", schema: { type: integer } }
+      responses:
+        "200":
+          description: The changes that lead to this version.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DocumentDiff" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/gray/{gray}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+      - $ref: "#/components/parameters/GrayName"
+    delete:
+      tags: [documents]
+      operationId: endGrayRelease
+      summary: Removes a gray version. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/DocumentSource"
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/gray/{gray}/promote:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+      - $ref: "#/components/parameters/GrayName"
+    post:
+      tags: [documents]
+      operationId: promoteGrayRelease
+      summary: Makes a gray version the main version. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/IfDocumentRevision"
+        - $ref: "#/components/parameters/DocumentSource"
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/documents/{group}/{document}/clients:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/DocumentGroup"
+      - $ref: "#/components/parameters/DocumentName"
+    get:
+      tags: [documents]
+      operationId: documentClients
+      summary: Lists the clients that listen to a document, on all nodes. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Up to 1,000 clients of each node, outdated ones first.
+          content: { application/json: { schema: { $ref: "#/components/schemas/DocumentClients" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/document-archive:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    get:
+      tags: [documents]
+      operationId: exportDocuments
+      summary: Exports the main versions as a zip file in Nacos's format. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyGroup"
+      responses:
+        "200":
+          description: The zip file.
+          content: { application/zip: { schema: { type: string, format: binary } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [documents]
+      operationId: importDocuments
+      summary: Imports a zip file in Nacos's format atomically. Requires the OPERATOR role.
+      parameters:
+        - { name: onConflict, in: query, description: For documents that exist and differ., schema: { enum: [abort, skip, overwrite], default: abort } }
+        - { name: dryRun, in: query, description: Changes nothing., schema: { type: boolean } }
+        - $ref: "#/components/parameters/SkipCheck"
+        - $ref: "#/components/parameters/DocumentSource"
+      requestBody:
+        required: true
+        content: { application/zip: { schema: { type: string, format: binary } } }
+      responses:
+        "200":
+          description: The outcome of each document.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ImportedDocuments" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/document-namespaces:
+    get:
+      tags: [documents]
+      operationId: documentNamespaces
+      summary: Lists the caller's namespaces that have documents or a title. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The namespaces.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DocumentNamespace" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/document-namespaces/title:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    put:
+      tags: [documents]
+      operationId: putNamespaceTitle
+      summary: Sets the display name of a namespace. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content: { application/json: { schema: { type: object, required: [title], properties: { title: { type: string }, description: { type: string } } } } }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedDocument" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs:
     parameters:
@@ -3455,6 +3796,14 @@ components:
       schema: { type: string, maxLength: 64 }
     Route: { name: route, in: path, required: true, schema: { type: string } }
     IfRevision: { name: ifRevision, in: query, description: "Fails with 409 unless the route is as it was in this revision, which must be among the last 20.", schema: { type: integer } }
+    DocumentGroup: { name: group, in: path, required: true, schema: { type: string } }
+    DocumentName: { name: document, in: path, required: true, description: Nacos's `dataId`., schema: { type: string } }
+    DocumentRevision: { name: revision, in: path, required: true, schema: { type: integer } }
+    DocumentSource: { name: source, in: query, description: A URL that the history shows instead of the caller's address., schema: { type: string } }
+    GrayName: { name: gray, in: path, required: true, schema: { type: string } }
+    IfDocumentRevision: { name: ifRevision, in: query, description: "Fails with 409 unless the version that is replaced, deleted or promoted has this revision; 0 if there must be none.", schema: { type: integer } }
+    OnlyGroup: { name: group, in: query, description: Selects one group of documents., schema: { type: string } }
+    SkipCheck: { name: skipCheck, in: query, description: Accepts syntax errors., schema: { type: boolean } }
     Exchange: { name: exchange, in: path, required: true, schema: { type: string } }
     Policy: { name: policy, in: path, required: true, schema: { type: string } }
     Queue: { name: queue, in: path, required: true, schema: { type: string } }
@@ -4347,6 +4696,130 @@ components:
             subscriptions: { type: integer, description: "Total number of subscriptions, including those beyond `limit`." }
             behind: { type: integer, description: "Number of lagging subscriptions, including those beyond `limit`." }
             items: { type: array, items: { $ref: "#/components/schemas/Subscriber" } }
+    DocumentDraft:
+      description: A version to publish. An omitted field keeps its value; a new gray version starts from the main one.
+      type: object
+      properties:
+        content: { type: string, description: "Stored as UTF-8, up to 1 MiB." }
+        type: { type: string, description: "Such as yaml, properties, json, xml or text. If empty, the name's extension decides." }
+        description: { type: string }
+        application: { type: string }
+        tags: { type: string, description: "Comma-separated." }
+        encryptedDataKey: { type: string, description: "For a content that a Nacos client has encrypted. Kept only while the content is." }
+        gray: { type: string, description: "Publishes the gray version with this name." }
+        addresses: { type: array, items: { type: string }, description: "With `labels`, replaces the gray version's rule." }
+        labels: { type: object, additionalProperties: { type: string } }
+    GrayRule:
+      description: Selects the clients that have one of the addresses, if any are given, and all of the labels.
+      type: object
+      required: [name, addresses, labels]
+      properties:
+        name: { type: string }
+        addresses: { type: array, items: { type: string } }
+        labels: { type: object, additionalProperties: { type: string } }
+    DocumentVersion:
+      description: One version of a document. Lists omit `content`, `md5` and `encryptedDataKey`.
+      type: object
+      required: [group, name, type, description, application, tags, bytes, revision, timeMs, user, source, operation, current, grayVersions]
+      properties:
+        group: { type: string }
+        name: { type: string }
+        type: { type: string }
+        description: { type: string }
+        application: { type: string }
+        tags: { type: string }
+        bytes: { type: integer }
+        revision: { type: integer, description: "Unique across all documents." }
+        timeMs: { type: integer }
+        user: { type: string }
+        source: { type: string, description: "The author's IP address, or the URL that the version was copied from." }
+        operation: { enum: [CREATE, UPDATE, REMOVE, ROLLBACK, PROMOTE] }
+        current: { type: boolean, description: "Whether clients get this version now." }
+        grayVersions: { type: integer, description: "The number of gray versions that the document has now." }
+        gray: { $ref: "#/components/schemas/GrayRule" }
+        content: { type: string, description: "For a removal, the content that was removed." }
+        md5: { type: string }
+        encryptedDataKey: { type: string }
+    DocumentDetails:
+      description: The current versions of a document, the gray ones in matching order.
+      type: object
+      required: [gray]
+      properties:
+        main: { $ref: "#/components/schemas/DocumentVersion" }
+        gray: { type: array, items: { $ref: "#/components/schemas/DocumentVersion" } }
+    ChangedDocument:
+      description: A durable change of a document.
+      type: object
+      required: [revision, effect]
+      properties:
+        revision: { type: integer }
+        effect: { enum: [CREATED, UPDATED, REMOVED, UNCHANGED, SKIPPED] }
+    DocumentDiff:
+      description: A comparison of two contents.
+      type: object
+      required: [from, lines]
+      properties:
+        from: { type: integer, description: "The revision of the old content; 0 if there is none." }
+        lines: { type: array, items: { type: string }, description: "The hunks of a unified diff; empty for equal contents." }
+    SyntaxProblem:
+      description: A syntax error.
+      type: object
+      required: [line, message]
+      properties:
+        line: { type: integer, description: "Starts at 1; 0 if unknown." }
+        message: { type: string }
+    DocumentPreview:
+      description: The result of checking a draft.
+      type: object
+      required: [revision, syntax, diff]
+      properties:
+        revision: { type: integer, description: "The revision that the draft would replace, for `ifRevision`." }
+        syntax: { type: string, description: "The syntax that was checked; empty for none." }
+        problem: { $ref: "#/components/schemas/SyntaxProblem" }
+        diff: { $ref: "#/components/schemas/DocumentDiff" }
+    DocumentClient:
+      description: A client that listens to a document.
+      type: object
+      required: [address, application, protocol, node, labels, revision, current, gray]
+      properties:
+        address: { type: string }
+        application: { type: string }
+        protocol: { type: string }
+        node: { type: string }
+        labels: { type: object, additionalProperties: { type: string } }
+        revision: { type: integer, description: "The version that it has; 0 for none, or one that is not retained." }
+        current: { type: boolean, description: "Whether it has the version that it should have." }
+        gray: { type: string, description: "The gray version that it should have; empty for the main version." }
+    DocumentClients:
+      description: A page of the clients of a document.
+      type: object
+      required: [items, listeners, unreachableNodes]
+      properties:
+        total: { type: integer }
+        found: { type: integer }
+        page: { type: integer }
+        pages: { type: integer }
+        items: { type: array, items: { $ref: "#/components/schemas/DocumentClient" } }
+        listeners: { type: integer, description: "The number of clients, including those that are not listed." }
+        unreachableNodes: { type: array, items: { type: string }, description: "The nodes whose clients are missing." }
+    DocumentNamespace:
+      description: A namespace that has documents or a title.
+      type: object
+      required: [namespace, title, description, documents]
+      properties:
+        namespace: { type: string }
+        title: { type: string }
+        description: { type: string }
+        documents: { type: integer }
+    ImportedDocuments:
+      description: The documents of an import as `GROUP/name`, by their outcome.
+      type: object
+      required: [created, updated, unchanged, skipped]
+      properties:
+        created: { type: array, items: { type: string } }
+        updated: { type: array, items: { type: string } }
+        unchanged: { type: array, items: { type: string } }
+        skipped: { type: array, items: { type: string } }
     Job:
       description: A scheduled call to a service.
       type: object

@@ -1,0 +1,43 @@
+package io.mainstay.cli.document;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.registry.command.RegistryCommand.Override;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay document promote`
+@Command(
+        name = "promote",
+        description =
+                "Makes a gray version the main version. On a terminal, shows the diff and asks first.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay document promote orders.yaml"})
+final class PromoteGrayCommand extends DocumentAdminCommand {
+    @Option(
+            names = "--gray",
+            paramLabel = "GRAY",
+            description = "Name of the gray version (default: ${DEFAULT-VALUE}).")
+    private String gray = DEFAULT_GRAY;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Does not ask.")
+    private boolean yes;
+
+    @Override
+    protected int run(AdminClient client) {
+        Object revision = CliJson.member(currentVersion(client, gray), "revision");
+        review(yes, diffFromMain(client, revision), "Promote?");
+        return printChange(
+                client.post(
+                        path()
+                                + "/gray/"
+                                + AdminClient.encodeSegment(gray)
+                                + "/promote?ifRevision="
+                                + revision,
+                        null),
+                null);
+    }
+}

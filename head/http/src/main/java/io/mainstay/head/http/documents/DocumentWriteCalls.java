@@ -1,0 +1,158 @@
+package io.mainstay.head.http.documents;
+
+import io.mainstay.configuration.api.DocumentAuthor;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.DocumentLimits;
+import io.mainstay.configuration.api.NamespaceTitle;
+import io.mainstay.head.http.router.BadRequestException;
+
+/// Previews, publishes, rolls back and removes documents.
+final class DocumentWriteCalls {
+
+    /// JSON escapes a byte as up to six.
+    private static final int BODY_BYTES = 7 * DocumentLimits.MAX_CONTENT_BYTES;
+
+    private static final int TITLE_BODY_BYTES = 16 << 10;
+
+    private DocumentWriteCalls() {}
+
+    private static void readEdit(DocumentRequest request, DocumentRequest.Step<DocumentEdit> then) {
+        request.admin()
+                .readBody(
+                        BODY_BYTES,
+                        body ->
+                                request.readCurrent(
+                                        reader ->
+                                                then.run(
+                                                        DocumentEdit.parse(
+                                                                body,
+                                                                request.key(),
+                                                                request.precondition(),
+                                                                reader))));
+    }
+
+    static void preview(DocumentRequest request) {
+        readEdit(
+                request,
+                edit ->
+                        request.offLoop(
+                                () ->
+                                        new DocumentPreviewJson(
+                                                edit.revision(),
+                                                DocumentSyntaxChecker.syntaxOf(edit.draft()),
+                                                DocumentSyntaxChecker.check(edit.draft()),
+                                                DocumentDiffJson.of(
+                                                        edit.base(), edit.draft().content())),
+                                preview -> request.admin().respond(200, preview)));
+    }
+
+    static void publish(DocumentRequest request) throws BadRequestException {
+        boolean skipsCheck = request.flag("skipCheck");
+        DocumentAuthor author = request.author();
+        readEdit(
+                request,
+                edit ->
+                        request.offLoop(
+                                () ->
+                                        skipsCheck
+                                                ? edit.draft()
+                                                : DocumentSyntaxChecker.requireValid(edit.draft()),
+                                draft ->
+                                        request.documents()
+                                                .publish(
+                                                        draft,
+                                                        author,
+                                                        request.auditedResponder(
+                                                                (draft.gray() == null
+                                                                                ? "document "
+                                                                                : "gray version of document ")
+                                                                        + draft.key()))));
+    }
+
+    static void remove(DocumentRequest request) {
+        DocumentKey key = request.key();
+        request.read(
+                reader -> {
+                    if (reader.find(key) == null && reader.grayVersions(key).isEmpty()) {
+                        request.respondNotFound(reader, "document");
+                        return;
+                    }
+                    request.documents()
+                            .remove(
+                                    key,
+                                    request.precondition(),
+                                    request.author(),
+                                    request.auditedResponder("removal of document " + key));
+                });
+    }
+
+    static void rollback(DocumentRequest request) throws BadRequestException {
+        long revision = request.pathRevision();
+        request.documents()
+                .rollback(
+                        request.key(),
+                        revision,
+                        request.precondition(),
+                        request.author(),
+                        request.auditedResponder(
+                                "rollback of document "
+                                        + request.key()
+                                        + " to revision "
+                                        + revision));
+    }
+
+    static void endGray(DocumentRequest request) {
+        String name = request.admin().pathParam(2);
+        request.read(
+                reader -> {
+                    if (DocumentEdit.findGray(reader, request.key(), name) == null) {
+                        request.respondNotFound(reader, "gray version '" + name + "' of document");
+                        return;
+                    }
+                    request.documents()
+                            .endGray(
+                                    request.key(),
+                                    name,
+                                    request.author(),
+                                    request.auditedResponder(
+                                            "end of gray version "
+                                                    + name
+                                                    + " of document "
+                                                    + request.key()));
+                });
+    }
+
+    static void promote(DocumentRequest request) throws BadRequestException {
+        String name = request.admin().pathParam(2);
+        request.documents()
+                .promoteGray(
+                        request.key(),
+                        name,
+                        request.precondition(),
+                        request.author(),
+                        request.auditedResponder(
+                                "promotion of gray version "
+                                        + name
+                                        + " of document "
+                                        + request.key()));
+    }
+
+    static void putTitle(DocumentRequest request) {
+        request.admin()
+                .readBody(
+                        TITLE_BODY_BYTES,
+                        body -> {
+                            NamespaceTitle title =
+                                    new NamespaceTitle(
+                                            request.namespace(),
+                                            body.requiredString("title"),
+                                            body.string("description", ""));
+                            body.rejectUnknownFields();
+                            request.documents()
+                                    .putTitle(
+                                            title,
+                                            request.auditedResponder(
+                                                    "title of namespace " + request.namespace()));
+                        });
+    }
+}
