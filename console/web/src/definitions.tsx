@@ -3,6 +3,7 @@ import { api, type ImportResult } from "./api";
 import { Dialog, errorMessage } from "./dialog";
 import { bytes, count, pluralize } from "./format";
 import { live } from "./live";
+import { saveFile } from "./save-file";
 import { Text } from "./text";
 
 /** Exports and imports users and topology as a RabbitMQ definitions file. */
@@ -13,12 +14,7 @@ export function Definitions() {
   const save = async () => {
     try {
       const text = JSON.stringify(await api.definitions(), null, 2);
-      const address = URL.createObjectURL(new Blob([text], { type: "application/json" }));
-      const link = document.createElement("a");
-      link.href = address;
-      link.download = `${live.overview?.node ?? "mainstay"}-definitions.json`;
-      link.click();
-      URL.revokeObjectURL(address);
+      saveFile(`${live.overview?.node ?? "mainstay"}-definitions.json`, new Blob([text], { type: "application/json" }));
       setProblem("");
     } catch (failure) {
       setProblem(errorMessage(failure));

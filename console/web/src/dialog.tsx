@@ -22,6 +22,8 @@ interface Props {
   wide?: boolean;
   /** Disables the submit button while something is missing. */
   disabled?: boolean;
+  /** Protects a long edit from a stray key press. */
+  ignoresEscape?: boolean;
   children: ComponentChildren;
   /** Performs the action. If it throws, the dialog shows the error and stays open. It also stays open after `false`. */
   run: (fields: FormData) => Promise<void | boolean>;
@@ -29,7 +31,7 @@ interface Props {
 }
 
 /** A modal form or confirmation. Escape and Cancel close it without changes. */
-export function Dialog({ title, action, danger = false, wide = false, disabled = false, children, run, close }: Props) {
+export function Dialog({ title, action, danger = false, wide = false, disabled = false, ignoresEscape = false, children, run, close }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
@@ -51,7 +53,7 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
     }
   };
   return (
-    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" onClose={close}>
+    <dialog ref={dialog} class={wide ? "panel dialog large" : "panel dialog"} aria-labelledby="dialog-title" closedby={ignoresEscape ? "none" : undefined} onCancel={(event) => ignoresEscape && event.preventDefault()} onClose={close}>
       <form onSubmit={submit}>
         <h2 id="dialog-title">{title}</h2>
         {children}

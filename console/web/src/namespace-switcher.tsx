@@ -1,5 +1,6 @@
 import { useEffect } from "preact/hooks";
 import { api } from "./api";
+import { documentApi } from "./api/documents";
 import { linkWithParams, requestedNamespace, setViewParams } from "./hash-router";
 import { live, useLive } from "./live";
 import { usePolled } from "./polling";
@@ -24,14 +25,16 @@ export function useSelectedNamespace(): string {
 }
 
 /**
- * Selects the namespace, if there is a choice. Registry clients can use one that was never created.
+ * Selects the namespace, if there is a choice. Services and documents can use one that was never created.
  *
  * @param page the page whose start opens after a change
  */
 export function NamespaceSwitcher({ page }: { page: string }) {
   const { needsUser, namespace, namespaces, home } = useLive();
   const { value: created } = usePolled("namespaces " + needsUser, needsUser ? async () => [] : api.createdNamespaces, 0, POLL_INTERVAL_MS);
-  const choices = [...new Set([...(created ?? []), ...namespaces, home, namespace])].sort();
+  const { value: withDocuments } = usePolled("titles " + needsUser, needsUser ? async () => [] : documentApi.namespaces, 0, POLL_INTERVAL_MS);
+  const titles = new Map(withDocuments?.map((each) => [each.namespace, each.title]));
+  const choices = [...new Set([...(created ?? []), ...namespaces, ...titles.keys(), home, namespace])].sort();
   if (choices.length === 1 && namespace === "default") {
     return null;
   }
@@ -46,7 +49,7 @@ export function NamespaceSwitcher({ page }: { page: string }) {
       <select value={namespace} onChange={(event) => choose(event.currentTarget.value)}>
         {choices.map((each) => (
           <option key={each} value={each}>
-            {plainText(each)}
+            {plainText((titles.get(each) || each) === each ? each : `${titles.get(each)} (${each})`)}
           </option>
         ))}
       </select>

@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { Administration } from "./administration";
 import { Connections } from "./client-connections";
 import { Coordination } from "./coordination";
+import { Documents } from "./documents/list";
 import { Exchange, Exchanges } from "./exchanges";
 import { Jobs } from "./jobs";
 import { live } from "./live";
@@ -35,6 +36,7 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "map", title: "Service map", section: "", needsUser: true, render: () => <ServiceMap /> },
 
   { name: "registry", title: "Registry", section: "Services", render: ([service]) => <Registry selected={service || null} /> },
+  { name: "documents", title: "Documents", section: "Services", needsUser: true, render: (names) => <Documents names={names} /> },
   { name: "routes", title: "Routes", section: "Services", render: (names) => <Routes names={names} /> },
 
   { name: "queues", title: "Queues", section: "Messaging", needsUser: true, render: inVhost(Queues, Queue) },

@@ -34,7 +34,7 @@ const READ_TIMEOUT_MS = 5_000;
 const WRITE_TIMEOUT_MS = 30_000;
 
 /** The paths of the resources that are in the selected namespace. Registry calls name it themselves. */
-const NAMESPACED = /^(messaging\/(topics|groups|acls)|jobs|coordination|transactions|gateway\/routes)\b/;
+const NAMESPACED = /^(messaging\/(topics|groups|acls)|documents|document-archive|jobs|coordination|transactions|gateway\/routes)\b/;
 
 let selectedNamespace = "";
 
@@ -51,6 +51,20 @@ function withNamespace(path: string): string {
 
 /** @param body sent as JSON, or unchanged if it is a file */
 export async function call<T>(method: string, path: string, body?: unknown, extraHeaders?: Record<string, string>): Promise<T> {
+  return (await jsonOf(await send(method, path, method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS, body, extraHeaders))) as T;
+}
+
+/** Fetches a file, which may take as long as a write. */
+export async function download(path: string): Promise<Blob> {
+  return (await send("GET", path, WRITE_TIMEOUT_MS)).blob();
+}
+
+async function jsonOf(response: Response) {
+  const text = await response.text();
+  return text.startsWith("{") ? JSON.parse(text) : {};
+}
+
+async function send(method: string, path: string, timeoutMs: number, body?: unknown, extraHeaders?: Record<string, string>): Promise<Response> {
   const response = await fetch("api/v1/" + withNamespace(path), {
     method,
     headers: {
@@ -62,15 +76,14 @@ export async function call<T>(method: string, path: string, body?: unknown, extr
     },
     body: body === undefined ? null : body instanceof Blob ? body : JSON.stringify(body),
     cache: "no-store",
-    signal: AbortSignal.timeout(method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS),
+    signal: AbortSignal.timeout(timeoutMs),
   });
-  const text = await response.text();
-  const value = text.startsWith("{") ? JSON.parse(text) : {};
   if (!response.ok) {
+    const value = await jsonOf(response);
     const allowed = value.allowed ? ` Allowed: ${value.allowed}.` : "";
     throw new ApiError(response.status, value.message ? asSentence(value.message) + allowed : `The node returned HTTP ${response.status}.`);
   }
-  return value as T;
+  return response;
 }
 
 /** Capitalizes and punctuates a server message, which may be written to follow a colon in a log. */

@@ -1446,6 +1446,200 @@ export interface ServiceMap {
   edges: MapEdge[];
 }
 /**
+ * A version to publish. An omitted field keeps its value; a new gray version starts from the main one.
+ */
+export interface DocumentDraft {
+  /**
+   * Stored as UTF-8, up to 1 MiB.
+   */
+  content?: string;
+  /**
+   * Such as yaml, properties, json, xml or text. If empty, the name's extension decides.
+   */
+  type?: string;
+  description?: string;
+  application?: string;
+  /**
+   * Comma-separated.
+   */
+  tags?: string;
+  /**
+   * For a content that a Nacos client has encrypted. Kept only while the content is.
+   */
+  encryptedDataKey?: string;
+  /**
+   * Publishes the gray version with this name.
+   */
+  gray?: string;
+  /**
+   * With `labels`, replaces the gray version's rule.
+   */
+  addresses?: string[];
+  labels?: {
+    [k: string]: string;
+  };
+}
+/**
+ * Selects the clients that have one of the addresses, if any are given, and all of the labels.
+ */
+export interface GrayRule {
+  name: string;
+  addresses: string[];
+  labels: {
+    [k: string]: string;
+  };
+}
+/**
+ * One version of a document. Lists omit `content`, `md5` and `encryptedDataKey`.
+ */
+export interface DocumentVersion {
+  group: string;
+  name: string;
+  type: string;
+  description: string;
+  application: string;
+  tags: string;
+  bytes: number;
+  /**
+   * Unique across all documents.
+   */
+  revision: number;
+  timeMs: number;
+  user: string;
+  /**
+   * The author's IP address, or the URL that the version was copied from.
+   */
+  source: string;
+  operation: "CREATE" | "UPDATE" | "REMOVE" | "ROLLBACK" | "PROMOTE";
+  /**
+   * Whether clients get this version now.
+   */
+  current: boolean;
+  /**
+   * The number of gray versions that the document has now.
+   */
+  grayVersions: number;
+  gray?: GrayRule;
+  /**
+   * For a removal, the content that was removed.
+   */
+  content?: string;
+  md5?: string;
+  encryptedDataKey?: string;
+}
+/**
+ * The current versions of a document, the gray ones in matching order.
+ */
+export interface DocumentDetails {
+  main?: DocumentVersion;
+  gray: DocumentVersion[];
+}
+/**
+ * A durable change of a document.
+ */
+export interface ChangedDocument {
+  revision: number;
+  effect: "CREATED" | "UPDATED" | "REMOVED" | "UNCHANGED" | "SKIPPED";
+}
+/**
+ * A comparison of two contents.
+ */
+export interface DocumentDiff {
+  /**
+   * The revision of the old content; 0 if there is none.
+   */
+  from: number;
+  /**
+   * The hunks of a unified diff; empty for equal contents.
+   */
+  lines: string[];
+}
+/**
+ * A syntax error.
+ */
+export interface SyntaxProblem {
+  /**
+   * Starts at 1; 0 if unknown.
+   */
+  line: number;
+  message: string;
+}
+/**
+ * The result of checking a draft.
+ */
+export interface DocumentPreview {
+  /**
+   * The revision that the draft would replace, for `ifRevision`.
+   */
+  revision: number;
+  /**
+   * The syntax that was checked; empty for none.
+   */
+  syntax: string;
+  problem?: SyntaxProblem;
+  diff: DocumentDiff;
+}
+/**
+ * A client that listens to a document.
+ */
+export interface DocumentClient {
+  address: string;
+  application: string;
+  protocol: string;
+  node: string;
+  labels: {
+    [k: string]: string;
+  };
+  /**
+   * The version that it has; 0 for none, or one that is not retained.
+   */
+  revision: number;
+  /**
+   * Whether it has the version that it should have.
+   */
+  current: boolean;
+  /**
+   * The gray version that it should have; empty for the main version.
+   */
+  gray: string;
+}
+/**
+ * A page of the clients of a document.
+ */
+export interface DocumentClients {
+  total?: number;
+  found?: number;
+  page?: number;
+  pages?: number;
+  items: DocumentClient[];
+  /**
+   * The number of clients, including those that are not listed.
+   */
+  listeners: number;
+  /**
+   * The nodes whose clients are missing.
+   */
+  unreachableNodes: string[];
+}
+/**
+ * A namespace that has documents or a title.
+ */
+export interface DocumentNamespace {
+  namespace: string;
+  title: string;
+  description: string;
+  documents: number;
+}
+/**
+ * The documents of an import as `GROUP/name`, by their outcome.
+ */
+export interface ImportedDocuments {
+  created: string[];
+  updated: string[];
+  unchanged: string[];
+  skipped: string[];
+}
+/**
  * A scheduled call to a service.
  */
 export interface Job {

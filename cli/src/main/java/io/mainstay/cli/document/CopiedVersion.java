@@ -1,7 +1,6 @@
 package io.mainstay.cli.document;
 
 import io.mainstay.cli.CliJson;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

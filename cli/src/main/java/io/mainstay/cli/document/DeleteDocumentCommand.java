@@ -1,7 +1,6 @@
 package io.mainstay.cli.document;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -3,7 +3,6 @@ package io.mainstay.cli.document;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

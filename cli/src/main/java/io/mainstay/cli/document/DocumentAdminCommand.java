@@ -8,7 +8,6 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 import io.mainstay.cli.TimestampFormatter;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.mainstay.cli.document;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.TextTable;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 /// Identifies a document within a namespace.
 record DocumentName(String group, String name) {

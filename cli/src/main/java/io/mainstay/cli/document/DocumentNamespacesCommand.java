@@ -6,7 +6,6 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

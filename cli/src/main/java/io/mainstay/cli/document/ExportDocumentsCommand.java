@@ -6,7 +6,6 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.QuantityFormatter;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -8,7 +8,6 @@ import io.mainstay.cli.PollDelay;
 import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 import io.mainstay.common.NamespaceName;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.mainstay.cli.document;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

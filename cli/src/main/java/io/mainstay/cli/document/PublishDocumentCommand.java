@@ -5,7 +5,6 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,6 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.mainstay.cli.document;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.registry.command.RegistryCommand.Override;
 
 import picocli.CommandLine.Command;
 

@@ -1,0 +1,142 @@
+import { useState } from "preact/hooks";
+import { documentApi, type DocumentId } from "../api/documents";
+import type { DocumentVersion } from "../api/schema";
+import { Dialog } from "../dialog";
+import { dateTime } from "../format";
+import { link, linkBack } from "../hash-router";
+import { live } from "../live";
+import { Facts, ResourceHeading, Tabs } from "../page-parts";
+import { usePolled } from "../polling";
+import { saveFile } from "../save-file";
+import { Payload, Text, plainText } from "../text";
+import { DocumentClients } from "./clients";
+import { VersionDiff } from "./diff";
+import { DocumentEditor, formatLabels } from "./editor";
+import { MAX_CONTENT_BYTES, toEditable } from "./encoding";
+import { authorOf, DocumentHistory } from "./history";
+
+const POLL_INTERVAL_MS = 2_000;
+const TABS = { "": "Content", history: "History", clients: "Clients" };
+
+/** An open dialog. It keeps the revisions that the user saw, whatever later polls return. */
+interface Action {
+  kind: "edit" | "gray" | "promote" | "end" | "rollback" | "delete";
+  version: DocumentVersion;
+  mainRevision: number;
+}
+
+type OpenAction = (kind: Action["kind"], version: DocumentVersion) => void;
+
+export function DocumentPage({ id, tab }: { id: DocumentId; tab: string }) {
+  const [epoch, setEpoch] = useState(0);
+  const [action, setAction] = useState<Action | null>(null);
+  const { value: versions, notFound, problem } = usePolled("history", () => documentApi.history(id), epoch, POLL_INTERVAL_MS);
+  const current = versions?.filter((each) => each.current) ?? [];
+  const main = current.find((each) => each.gray === undefined);
+  const mainRevision = main?.revision ?? 0;
+  const open: OpenAction = (kind, version) => setAction({ kind, version, mainRevision });
+  const close = () => {
+    setAction(null);
+    setEpoch(epoch + 1);
+  };
+  return (
+    <>
+      <ResourceHeading name={`${id.group} / ${id.name}`} up={linkBack("documents")} upLabel="All documents">
+        {live.canWrite && main !== undefined && <button type="button" class="danger" onClick={() => open("delete", main)}>Delete…</button>}
+      </ResourceHeading>
+      <Tabs titles={TABS} current={tab} href={(each) => link("documents", id.group, id.name, each)} />
+      {tab === "clients" ? (
+        <DocumentClients id={id} />
+      ) : notFound || problem !== "" ? (
+        <p class="panel notice">{problem || "This document does not exist."}</p>
+      ) : versions === null ? null : tab === "history" ? (
+        <DocumentHistory key={versions[0]?.revision} versions={versions} rollBack={(to) => open("rollback", to)} />
+      ) : current.length === 0 ? (
+        <p class="panel notice">This document was deleted. You can restore it from its history.</p>
+      ) : (
+        [...current.filter((each) => each !== main), ...(main ? [main] : [])].map((each) => <CurrentVersion key={each.revision} version={each} mainRevision={mainRevision} open={open} />)
+      )}
+      {action !== null && <ActionDialog {...action} close={close} />}
+    </>
+  );
+}
+
+const optional = (value = "") => value !== "" && <Text value={value} />;
+
+function CurrentVersion({ version, mainRevision, open }: { version: DocumentVersion; mainRevision: number; open: OpenAction }) {
+  const { value: full, problem } = usePolled("content", async () => (live.canWrite ? documentApi.version(version) : null), 0);
+  const { gray } = version;
+  const { original, text, ending, hasMark } = toEditable(full?.content ?? "");
+  const isEncrypted = Boolean(full?.encryptedDataKey);
+  return (
+    <section class="document-version">
+      <div class="title">
+        <h2>{gray ? <>Gray version <Text value={gray.name} /></> : "Main version"}</h2>
+        {full !== null && (
+          <div class="buttons">
+            <button type="button" onClick={() => saveFile(version.name, new Blob([original], { type: "application/octet-stream" }))}>Download</button>
+            <button type="button" disabled={isEncrypted} onClick={() => open("gray", full)}>{gray ? "Change…" : "Gray release…"}</button>
+            {gray && <button type="button" onClick={() => open("end", full)}>End…</button>}
+            {gray && <button type="button" class="primary" onClick={() => open("promote", full)}>Promote…</button>}
+            {!gray && <button type="button" class="primary" disabled={isEncrypted} onClick={() => open("edit", full)}>Edit…</button>}
+          </div>
+        )}
+      </div>
+      <Facts
+        values={{
+          Revision: version.revision,
+          Published: <>{dateTime(version.timeMs)}<small class="below"><Text value={authorOf(version)} /></small></>,
+          Format: <Text value={[version.type, full && ending, hasMark && "byte order mark", isEncrypted && "encrypted by its client"].filter(Boolean).join(", ")} />,
+          Addresses: optional(gray?.addresses.join(", ")),
+          Labels: optional(formatLabels(gray?.labels ?? {})),
+          Description: !gray && optional(version.description),
+          Application: !gray && optional(version.application),
+          Tags: !gray && optional(version.tags),
+          MD5: full !== null && <code>{full.md5}</code>,
+        }}
+      />
+      {full === null ? (
+        <p class="panel notice">{live.canWrite ? problem || "Loading…" : "Contents can hold passwords, so only operators see them."}</p>
+      ) : gray ? (
+        <VersionDiff to={version} from={mainRevision} />
+      ) : (
+        <Payload value={text} max={MAX_CONTENT_BYTES} />
+      )}
+    </section>
+  );
+}
+
+function ActionDialog({ kind, version, mainRevision, close }: Action & { close: () => void }) {
+  const grayName = plainText(version.gray?.name ?? "");
+  switch (kind) {
+    case "edit":
+    case "gray":
+      return <DocumentEditor base={version} isGray={kind === "gray"} close={close} />;
+    case "promote":
+      return (
+        <Dialog title={"Promote gray version " + grayName} action="Promote" wide close={close} run={() => documentApi.promote(version)}>
+          <p>It replaces the main version, whose clients get these changes.</p>
+          <VersionDiff to={version} from={mainRevision} />
+        </Dialog>
+      );
+    case "rollback":
+      return (
+        <Dialog title={"Roll back to revision " + version.revision} action="Roll back" danger wide close={close} run={() => documentApi.rollBack(version, mainRevision)}>
+          <p>The main version gets these changes as a new revision, so this can be undone. Gray versions stay.</p>
+          <VersionDiff to={version} from={mainRevision} />
+        </Dialog>
+      );
+    case "end":
+      return (
+        <Dialog title={"End gray version " + grayName} action="End" danger close={close} run={() => documentApi.endGray(version)}>
+          <p>{mainRevision === 0 ? "There is no main version, so its clients lose the document." : "Its clients return to the main version."}</p>
+        </Dialog>
+      );
+    case "delete":
+      return (
+        <Dialog title={"Delete " + plainText(version.name)} action="Delete" danger close={close} run={() => documentApi.remove(version, mainRevision)}>
+          <p>Clients lose the document and its gray versions. You can restore it while its history is retained.</p>
+        </Dialog>
+      );
+  }
+}

@@ -1,0 +1,186 @@
+import { useRef, useState } from "preact/hooks";
+import { documentApi, type DocumentId } from "../api/documents";
+import type { DocumentDraft, DocumentPreview, DocumentVersion, GrayRule } from "../api/schema";
+import { Dialog, errorMessage, InputError } from "../dialog";
+import { Field, textOf } from "../forms";
+import { link } from "../hash-router";
+import { Text, plainText } from "../text";
+import { DiffView } from "./diff";
+import { type EditableText, readUtf8, toContent, toEditable } from "./encoding";
+
+const TYPES = ["yaml", "properties", "json", "xml", "text"];
+
+interface Props {
+  /** The version to start from, with its content; null for a new document. */
+  base: DocumentVersion | null;
+  isGray: boolean;
+  close: () => void;
+}
+
+export function formatLabels(labels: GrayRule["labels"]): string {
+  return Object.entries(labels).map(([key, value]) => `${key}=${value}`).join(", ");
+}
+
+function parseLabels(text: string): GrayRule["labels"] {
+  const pairs = text.split(",").filter((each) => each.trim() !== "").map((each) => each.split(/=(.*)/, 2).map((part) => part.trim()));
+  const labels = Object.fromEntries(pairs);
+  if (pairs.some((pair) => pair.length < 2) || Object.keys(labels).length < pairs.length) {
+    throw new InputError("Write labels as key=value, separated by commas, and each key once.");
+  }
+  return labels;
+}
+
+/** Omits the metadata that was not edited, so that the node keeps it exactly. */
+function draftOf(fields: FormData, content: string, base: DocumentVersion | null, isGray: boolean): DocumentDraft {
+  const draft: DocumentDraft = { content };
+  if (isGray) {
+    const labels = base?.gray?.labels ?? {};
+    draft.gray = base?.gray?.name ?? textOf(fields, "gray").trim();
+    draft.addresses = textOf(fields, "addresses").match(/[^\s,]+/g) ?? [];
+    draft.labels = textOf(fields, "labels") === formatLabels(labels) ? labels : parseLabels(textOf(fields, "labels"));
+    return draft;
+  }
+  for (const field of ["type", "description", "application", "tags"] as const) {
+    if (textOf(fields, field) !== (base?.[field] ?? "").replace(/[\r\n]/g, "")) {
+      draft[field] = textOf(fields, field).trim();
+    }
+  }
+  return draft;
+}
+
+/**
+ * Edits a document in two steps: the node checks the syntax and shows the diff, and then publishes,
+ * unless the document has changed since that diff.
+ */
+export function DocumentEditor({ base, isGray, close }: Props) {
+  const [editable, setEditable] = useState(() => toEditable(base?.content ?? ""));
+  const [reviewed, setReviewed] = useState<(DocumentPreview & { request: string }) | null>(null);
+  const [acceptsError, setAcceptsError] = useState(false);
+  const isNew = base === null || (isGray && base.gray === undefined);
+  const submit = async (fields: FormData) => {
+    const id: DocumentId = base ?? { group: textOf(fields, "group").trim(), name: textOf(fields, "document").trim() };
+    const draft = draftOf(fields, toContent(editable), base, isGray);
+    const request = JSON.stringify([id.group, id.name, draft]);
+    setReviewed(null);
+    setAcceptsError(false);
+    if (reviewed?.request !== request) {
+      const preview = await documentApi.preview(id, draft);
+      if (isNew && preview.revision !== 0) {
+        throw new InputError(`A ${isGray ? "gray version" : "document"} with this name already exists.`);
+      }
+      setReviewed({ ...preview, request });
+      return false;
+    }
+    await documentApi.publish(id, draft, reviewed.revision);
+    location.hash = link("documents", id.group, id.name);
+    return true;
+  };
+  const edit = (changed: EditableText) => {
+    setEditable(changed);
+    setReviewed(null);
+  };
+  const problem = reviewed?.problem;
+  return (
+    <Dialog
+      title={base === null ? "New document" : (isGray ? "Gray release of " : "Edit ") + plainText(base.name)}
+      action={reviewed === null ? "Review" : "Publish"}
+      disabled={problem !== undefined && !acceptsError}
+      ignoresEscape
+      wide
+      close={close}
+      run={submit}
+    >
+      <div class="document-fields" onInput={() => setReviewed(null)}>
+        {isGray ? <RuleFields rule={base?.gray} /> : <MetadataFields base={base} />}
+      </div>
+      <div class="whole halves">
+        <ContentEditor value={editable} errorLine={problem?.line ?? 0} onChange={edit} />
+        <div class="stack document-review" aria-live="polite">
+          {reviewed === null ? (
+            <p class="panel notice">Review checks the syntax and shows what will change. Clients get nothing until you publish.</p>
+          ) : (
+            <>
+              {base !== null && reviewed.diff.from !== base.revision && (
+                <p class="banner warn">The document was changed while you edited it. Publishing replaces that change, as the diff shows.</p>
+              )}
+              {problem === undefined ? (
+                <p class={reviewed.syntax ? "status ok" : "faint"}>{reviewed.syntax ? `Valid ${reviewed.syntax}` : "This type has no syntax check."}</p>
+              ) : (
+                <>
+                  <p class="banner bad"><Text value={(problem.line > 0 ? `Line ${problem.line}: ` : "") + problem.message} /></p>
+                  <label class="check"><input type="checkbox" checked={acceptsError} onChange={() => setAcceptsError(!acceptsError)} /> Publish despite this error</label>
+                </>
+              )}
+              <DiffView diff={reviewed.diff} />
+            </>
+          )}
+        </div>
+      </div>
+    </Dialog>
+  );
+}
+
+function MetadataFields({ base }: Pick<Props, "base">) {
+  return (
+    <>
+      {base === null && <Field label="Name (data ID)" name="document" required placeholder="orders.yaml" />}
+      {base === null && <Field label="Group" name="group" value="DEFAULT_GROUP" required />}
+      <Field label="Description" name="description" value={base?.description} />
+      <Field label="Type" name="type" value={base?.type} suggestions={TYPES} placeholder="by the extension" />
+      <Field label="Application" name="application" value={base?.application} />
+      <Field label="Tags" name="tags" value={base?.tags} />
+    </>
+  );
+}
+
+function RuleFields({ rule }: { rule: GrayRule | undefined }) {
+  return (
+    <>
+      <Field label="For clients with one of these addresses" name="addresses" value={rule?.addresses.join(", ")} placeholder="any address" />
+      <Field label="and with all of these labels" name="labels" value={formatLabels(rule?.labels ?? {})} placeholder="key=value, key=value" />
+      {rule === undefined && <Field label="Name of the gray version" name="gray" value="beta" required />}
+    </>
+  );
+}
+
+function ContentEditor({ value, errorLine, onChange }: { value: EditableText; errorLine: number; onChange: (value: EditableText) => void }) {
+  const gutter = useRef<HTMLPreElement>(null);
+  const [problem, setProblem] = useState("");
+  const numbers = value.text.split("\n").map((_, at) => `${at + 1}\n`);
+  const load = (input: HTMLInputElement) => {
+    const file = input.files?.[0];
+    setProblem("");
+    if (file !== undefined) {
+      readUtf8(file).then((content) => onChange(toEditable(content)), (failure) => setProblem(errorMessage(failure)));
+    }
+    // Selecting the same file again must fire another change event.
+    input.value = "";
+  };
+  return (
+    <div class="stack">
+      <div class="document-editor">
+        <pre ref={gutter} aria-hidden="true">
+          {errorLine > 0 && <>{numbers.slice(0, errorLine - 1).join("")}<mark>{numbers[errorLine - 1]}</mark></>}
+          {numbers.slice(errorLine).join("")}
+        </pre>
+        <textarea
+          name="content"
+          aria-label="Content"
+          required
+          spellcheck={false}
+          value={value.text}
+          onInput={(event) => onChange({ ...value, text: event.currentTarget.value })}
+          onScroll={(event) => gutter.current!.scrollTo(0, event.currentTarget.scrollTop)}
+        />
+      </div>
+      <div class="document-encoding">
+        <select name="ending" aria-label="Line endings" value={value.ending} onChange={(event) => onChange({ ...value, ending: event.currentTarget.value as EditableText["ending"] })}>
+          {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each}</option>)}
+        </select>
+        <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> Byte order mark</label>
+        <input type="file" name="file" aria-label="Load a file" onChange={(event) => load(event.currentTarget)} />
+      </div>
+      {problem !== "" && <p class="bad" role="alert">{problem}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,50 @@
+import { useState } from "preact/hooks";
+import type { DocumentVersion } from "../api/schema";
+import { type Column, DataTable } from "../data-table";
+import { dateTime } from "../format";
+import { live } from "../live";
+import { pageOf, useListControls } from "../paging";
+import { Text } from "../text";
+import { VersionDiff } from "./diff";
+
+const CHANGES = { CREATE: "created", UPDATE: "updated", REMOVE: "deleted", ROLLBACK: "rolled back", PROMOTE: "promoted" };
+
+export function authorOf({ user, source }: DocumentVersion): string {
+  return `by ${user || "anonymous"}${source && " from " + source}`;
+}
+
+/** @param versions newest first; at least one */
+export function DocumentHistory({ versions, rollBack }: { versions: DocumentVersion[]; rollBack: (to: DocumentVersion) => void }) {
+  const list = useListControls("");
+  const [chosen, setChosen] = useState(0);
+  const selected = versions.find((each) => each.revision === chosen) ?? versions[0]!;
+  const columns: Column<DocumentVersion>[] = [
+    {
+      title: "Version",
+      kind: "name",
+      cell: (each) => (
+        <>
+          <button data-row type="button" class="row" aria-current={each === selected} onClick={() => setChosen(each.revision)}>Revision {each.revision}</button>
+          {each.current && <span class="tag accent">current</span>}
+          {each.gray && <span class="tag warn">gray: <Text value={each.gray.name} /></span>}
+          <small class="below">{dateTime(each.timeMs)} <Text value={authorOf(each)} /></small>
+        </>
+      ),
+    },
+    { title: "Change", cell: (each) => CHANGES[each.operation] },
+  ];
+  return (
+    <div class="whole halves versions">
+      <DataTable page={pageOf(versions, list.part, () => [], {})} list={list} columns={columns} keyOf={(each) => each.revision} />
+      {live.canWrite && (
+        <div>
+          <div class="title">
+            <p>Changes of revision {selected.revision}</p>
+            {!selected.current && <button type="button" onClick={() => rollBack(selected)}>{selected.operation === "REMOVE" ? "Restore this content…" : "Roll back to this…"}</button>}
+          </div>
+          <VersionDiff to={selected} />
+        </div>
+      )}
+    </div>
+  );
+}
