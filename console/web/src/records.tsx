@@ -7,6 +7,7 @@ import { linkWithParams, setViewParams, useHashLocation } from "./hash-router";
 import { PayloadViewer, bytesOf } from "./payload-viewer";
 import { ProduceDialog } from "./produce";
 import { useRecordScan } from "./record-scan";
+import { saveFile } from "./save-file";
 import { onRowKeyDown } from "./search";
 import { StatusMessage } from "./status-message";
 import { Text } from "./text";
@@ -171,11 +172,7 @@ function Details({ topic, preview, copy }: { topic: string; preview: ScannedReco
     }
   };
   const download = () => {
-    const anchor = document.createElement("a");
-    anchor.href = URL.createObjectURL(new Blob([bytesOf(payload ?? "", record.encoding)], { type: "application/octet-stream" }));
-    anchor.download = `${topic}-${partition}-${offset}.bin`;
-    anchor.click();
-    URL.revokeObjectURL(anchor.href);
+    saveFile(`${topic}-${partition}-${offset}.bin`, new Blob([bytesOf(payload ?? "", record.encoding)], { type: "application/octet-stream" }));
   };
   return (
     <tr class="more-of">

@@ -1472,7 +1472,7 @@ export interface DocumentDraft {
    */
   gray?: string;
   /**
-   * With `labels`, replaces the gray version's rule.
+   * With `labels`, the gray version's rule.
    */
   addresses?: string[];
   labels?: {

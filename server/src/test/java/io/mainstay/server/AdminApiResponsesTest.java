@@ -53,6 +53,7 @@ class AdminApiResponsesTest {
     private static final Set<String> EMPTY =
             Set.of(
                     "/registry/subscribers",
+                    "/documents/{group}/{document}/clients",
                     "/transaction-differences",
                     "/traffic/connections",
                     "/messaging/connections",
@@ -106,6 +107,9 @@ class AdminApiResponsesTest {
                 "PUT",
                 "/gateway/routes/" + name,
                 "{'uri':'lb://a1','predicates':['Path=/" + name + "']}");
+        for (String path : List.of("a1/a1", "g/" + name, "g/d?namespace=" + name)) {
+            change("PUT", "/documents/" + path, "{'content':'" + name + "'}");
+        }
         change("PUT", "/messaging/vhosts/" + name, "{}");
         change("PUT", "/messaging/queues/" + name, "{}");
         change(
@@ -229,11 +233,12 @@ class AdminApiResponsesTest {
         String path =
                 template.replace("{service}", "a1")
                         .replace("{cache}", "a1")
+                        .replace("{group}/{document}", "a1/a1")
                         .replace("{revision}", "" + rollbackRevision);
         JsonNode whole = get(path);
         List<String> all = items(whole);
         assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");
-        assertThat(all).hasSizeGreaterThanOrEqualTo(EMPTY.contains(path) ? 0 : NAMES.size());
+        assertThat(all).hasSizeGreaterThanOrEqualTo(EMPTY.contains(template) ? 0 : NAMES.size());
 
         int pages = Math.max(1, (all.size() + 1) / 2);
         List<String> paged = new ArrayList<>();
@@ -414,6 +419,49 @@ class AdminApiResponsesTest {
                                 sendAs("bound", "POST", "/messaging/topics/" + path, "{}")
                                         .statusCode())
                 .containsExactly(200, 403, 403);
+    }
+
+    @Test
+    void documentContentsRequireARoleAndANamespace() throws Exception {
+        change("PUT", "/users/auditor", "{'role':'VIEWER','password':'" + PASSWORD + "'}");
+        change(
+                "PUT",
+                "/users/editor",
+                "{'role':'OPERATOR','namespaces':['a1'],'password':'" + PASSWORD + "'}");
+        String path = "/documents/g/secret";
+        String version =
+                path + "/versions/" + change("PUT", path, "{'content':'hunter2'}").get("revision");
+        for (String list : List.of("/documents", path + "/versions")) {
+            assertThat(sendAs("auditor", "GET", list, "").body())
+                    .contains("secret")
+                    .doesNotContain("hunter2", "md5");
+        }
+        for (String call :
+                List.of(
+                        "GET " + path,
+                        "GET " + version,
+                        "GET " + version + "/diff",
+                        "GET /document-archive",
+                        "POST /document-archive",
+                        "POST " + path + "/preview",
+                        "PUT " + path,
+                        "DELETE " + path,
+                        "POST " + version,
+                        "DELETE " + path + "/gray/beta",
+                        "POST " + path + "/gray/beta/promote",
+                        "PUT /document-namespaces/title")) {
+            String[] parts = call.split(" ", 2);
+            assertThat(List.of("auditor", "editor"))
+                    .as(call)
+                    .map(
+                            user ->
+                                    sendAs(user, parts[0], parts[1] + "?namespace=default", "")
+                                            .statusCode())
+                    .containsOnly(403);
+        }
+        assertThat(sendAs("editor", "GET", "/document-namespaces", "").body())
+                .contains("a1")
+                .doesNotContain("a2", "default");
     }
 
     /// The domains report these stats as maps, so there is no record to compare.

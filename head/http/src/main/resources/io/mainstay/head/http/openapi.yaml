@@ -4707,7 +4707,7 @@ components:
         tags: { type: string, description: "Comma-separated." }
         encryptedDataKey: { type: string, description: "For a content that a Nacos client has encrypted. Kept only while the content is." }
         gray: { type: string, description: "Publishes the gray version with this name." }
-        addresses: { type: array, items: { type: string }, description: "With `labels`, replaces the gray version's rule." }
+        addresses: { type: array, items: { type: string }, description: "With `labels`, the gray version's rule." }
         labels: { type: object, additionalProperties: { type: string } }
     GrayRule:
       description: Selects the clients that have one of the addresses, if any are given, and all of the labels.

@@ -96,7 +96,10 @@ record DocumentEdit(DocumentDraft draft, @Nullable Document base, long revision)
                         "single addresses without a port");
             }
         }
-        return !hasRule && current != null ? current : new GrayRule(name, addresses, labels);
+        return new GrayRule(
+                name,
+                current == null || body.has("addresses") ? addresses : current.addresses(),
+                current == null || body.has("labels") ? labels : current.labels());
     }
 
     static @Nullable Document findGray(DocumentReader reader, DocumentKey key, String name) {
