@@ -87,6 +87,7 @@ public record NodeHealth(
             Set.of(
                     "circuit-breaker-open",
                     "consumer-lag-growing",
+                    "nacos-bridge",
                     "queue-backlog-growing",
                     "transactions-parked",
                     "transactions-stuck");

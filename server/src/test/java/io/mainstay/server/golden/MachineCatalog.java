@@ -127,10 +127,11 @@ final class MachineCatalog {
                                                                     Role.SERVICE,
                                                                     "default"))))),
                     GoldenMachine.of(
-                            () -> new RegistryMachine(_ -> {}),
-                            RegistryCommand.class,
-                            RegistryCommandCodec::encode,
-                            _ -> RegistryCommandCodec.VERSION),
+                                    () -> new RegistryMachine(_ -> {}),
+                                    RegistryCommand.class,
+                                    RegistryCommandCodec::encode,
+                                    RegistryCommandCodec::levelOf)
+                            .withExamples(RegistryExamples.COMMANDS),
                     GoldenMachine.of(
                             () -> new TopologyMachine(() -> new SlotMap(2)),
                             TopologyCommand.class,

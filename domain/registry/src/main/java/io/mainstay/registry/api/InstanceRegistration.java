@@ -3,7 +3,6 @@ package io.mainstay.registry.api;
 import org.jspecify.annotations.Nullable;
 
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// A client's request to register an instance. The fields are those of [RegisteredInstance].
 ///
@@ -30,8 +29,7 @@ public record InstanceRegistration(
 
     /// Returns the registration that would recreate `instance`.
     public static InstanceRegistration of(RegisteredInstance instance) {
-        TreeMap<String, String> attributes = new TreeMap<>(instance.attributes());
-        attributes.remove(RegisteredInstance.OWNER_WEIGHT_ATTRIBUTE);
+
         return new InstanceRegistration(
                 instance.key(),
                 instance.holder(),
@@ -44,12 +42,31 @@ public record InstanceRegistration(
                 instance.zone(),
                 instance.ownerWeight(),
                 instance.labels(),
-                instance.metadata(),
-                attributes,
+                InstanceOverrides.ownerMetadata(instance),
+                InstanceOverrides.ownerAttributes(instance),
                 instance.declared(),
                 instance.override(),
                 instance.lease(),
                 instance.ownerStampMs());
+    }
+
+    /// Returns whether `existing` already matches this registration, apart from an operator's
+    /// overrides, so that it need not be proposed.
+    public boolean matches(RegisteredInstance existing) {
+        return existing.holder().equals(holder)
+                && existing.host().equals(host)
+                && existing.ip().equals(ip)
+                && existing.port().equals(port)
+                && existing.securePort().equals(securePort)
+                && existing.vip().equals(vip)
+                && existing.secureVip().equals(secureVip)
+                && existing.zone().equals(zone)
+                && existing.ownerWeight() == weight
+                && existing.labels().equals(labels)
+                && InstanceOverrides.ownerMetadata(existing).equals(metadata)
+                && InstanceOverrides.ownerAttributes(existing).equals(attributes)
+                && existing.declared() == declared
+                && existing.lease().equals(lease);
     }
 
     /// Returns a copy with another declared status.

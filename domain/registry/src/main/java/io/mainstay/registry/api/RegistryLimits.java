@@ -65,19 +65,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
                         ? error
                         : validateRange("secure port", r.securePort().number(), 0, 65_535);
         error = error != null ? error : validateWeight(r.weight());
-        int intervalMs = r.lease().intervalMs();
-        error =
-                error != null
-                        ? error
-                        : validateRange("renewal interval in ms", intervalMs, 100, 3_600_000);
-        error =
-                error != null
-                        ? error
-                        : validateRange(
-                                "lease duration in ms",
-                                r.lease().durationMs(),
-                                intervalMs,
-                                86_400_000);
+        error = error != null ? error : validate(r.lease());
         error =
                 error != null
                         ? error
@@ -85,6 +73,17 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
         error = error != null ? error : validate("labels", r.labels());
         error = error != null ? error : validate("metadata", r.metadata());
         return error != null ? error : validate("attributes", r.attributes());
+    }
+
+    private static @Nullable String validate(LeaseTerms lease) {
+        if (lease.isPersistent()) {
+            return null;
+        }
+        String error = validateRange("renewal interval in ms", lease.intervalMs(), 100, 3_600_000);
+        return error != null
+                ? error
+                : validateRange(
+                        "lease duration in ms", lease.durationMs(), lease.intervalMs(), 86_400_000);
     }
 
     /// Returns an error message, or `null` if the weight is valid.

@@ -1,6 +1,7 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 
@@ -31,6 +32,19 @@ public sealed interface RegistryCommand {
     record OverrideWeight(InstanceKey key, int weight) implements RegistryCommand {}
 
     record PutMetadata(InstanceKey key, SortedMap<String, String> entries)
+            implements RegistryCommand {}
+
+    /// Replaces the declared status and an operator's overrides, unless the instance has changed
+    /// since `revision`.
+    record Amend(
+            InstanceKey key,
+            long revision,
+            ServiceInstanceStatus declared,
+            InstanceOverrides overrides)
+            implements RegistryCommand {}
+
+    /// Sets some of a service's settings. An empty value removes the entry.
+    record PutSettings(String namespace, String service, SortedMap<String, String> entries)
             implements RegistryCommand {}
 
     /// Turns eviction protection on or off for the whole cluster. Stored in the registry's raft

@@ -1,11 +1,14 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.command.RegistryCommand.Amend;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
@@ -13,16 +16,17 @@ import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.Override;
 import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
+import io.mainstay.registry.command.RegistryCommand.PutSettings;
 import io.mainstay.registry.command.RegistryCommand.Register;
 
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 
-/// Encodes and decodes registry commands. Version 1 is a kind byte followed by the fields in record
+/// Encodes and decodes registry commands. Each is a kind byte followed by the fields in record
 /// order, as written by [RegistryFieldWriter].
 public final class RegistryCommandCodec {
 
-    /// The version that is written.
+    /// The format level of the commands that every release reads.
     public static final int VERSION = 1;
 
     private static final int REGISTER = 1;
@@ -33,8 +37,27 @@ public final class RegistryCommandCodec {
     private static final int PUT_METADATA = 6;
     private static final int ENABLE_PROTECTION = 7;
     private static final int OVERRIDE_WEIGHT = 8;
+    private static final int AMEND = 9;
+    private static final int PUT_SETTINGS = 10;
 
     private RegistryCommandCodec() {}
+
+    /// Returns the format level that a command needs.
+    public static int levelOf(RegistryCommand command) {
+        return switch (command) {
+            case Register(InstanceRegistration registration) ->
+                    registration.lease().isPersistent() ? FormatLevel.V0_3 : VERSION;
+            case Amend _, PutSettings _ -> FormatLevel.V0_3;
+            case Cancel _,
+                    Evict _,
+                    Override _,
+                    ClearOverride _,
+                    PutMetadata _,
+                    OverrideWeight _,
+                    EnableProtection _ ->
+                    VERSION;
+        };
+    }
 
     public static ByteBuffer encode(RegistryCommand command) {
         RegistryFieldWriter out = new RegistryFieldWriter(command instanceof Register ? 768 : 128);
@@ -56,12 +79,22 @@ public final class RegistryCommandCodec {
             case OverrideWeight(InstanceKey key, int weight) ->
                     out.number(OVERRIDE_WEIGHT).key(key).number(weight + 1);
             case EnableProtection(boolean enabled) -> out.number(ENABLE_PROTECTION).flag(enabled);
+            case Amend(var key, long revision, var declared, var overrides) -> {
+                out.number(AMEND).key(key).number(revision).status(declared);
+                out.number(overrides.weight() + 1).text(overrides.exactWeight());
+                out.status(overrides.status()).map(overrides.metadata());
+            }
+            case PutSettings(String namespace, String service, var entries) ->
+                    out.number(PUT_SETTINGS).text(namespace).text(service).map(entries);
         }
         return out.finish();
     }
 
     public static RegistryCommand decode(int version, ByteBuffer bytes, StringPool stringPool) {
-        Check.that(version == VERSION, "Unsupported registry command version %d", version);
+        Check.that(
+                version == VERSION || version == FormatLevel.V0_3,
+                "Unsupported registry command version %d",
+                version);
         RegistryFieldReader in = new RegistryFieldReader(bytes, stringPool);
         int kind = (int) in.number();
         RegistryCommand command =
@@ -74,6 +107,17 @@ public final class RegistryCommandCodec {
                     case PUT_METADATA -> new PutMetadata(in.key(), in.map());
                     case OVERRIDE_WEIGHT -> new OverrideWeight(in.key(), (int) in.number() - 1);
                     case ENABLE_PROTECTION -> new EnableProtection(in.flag());
+                    case AMEND ->
+                            new Amend(
+                                    in.key(),
+                                    in.number(),
+                                    in.status(),
+                                    new InstanceOverrides(
+                                            (int) in.number() - 1,
+                                            in.text(),
+                                            in.statusOrNull(),
+                                            in.map()));
+                    case PUT_SETTINGS -> new PutSettings(in.text(), in.text(), in.map());
                     default ->
                             throw new Check.InvariantViolation(
                                     "Unknown registry command kind " + kind);

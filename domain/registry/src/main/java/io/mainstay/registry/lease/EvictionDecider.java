@@ -1,9 +1,9 @@
 package io.mainstay.registry.lease;
 
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.InstanceProbe.ProbeResult;
 import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.ServiceLeaseTracker.ExpiredLease;
-import io.mainstay.registry.state.ServiceName;
 
 import java.util.ArrayList;
 import java.util.Collection;

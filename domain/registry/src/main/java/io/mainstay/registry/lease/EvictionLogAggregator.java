@@ -1,9 +1,9 @@
 package io.mainstay.registry.lease;
 
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.EvictionDecider.Decision;
 import io.mainstay.registry.lease.EvictionDecider.Scope;
-import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -24,6 +24,8 @@ public interface InstanceProbe {
         REFUSED,
         /// The connection timed out or the host is unreachable, which says nothing about the
         /// instance.
+        UNREACHABLE,
+        /// No probe was made.
         INCONCLUSIVE
     }
 }

@@ -3,14 +3,16 @@ package io.mainstay.registry.lease;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.state.AppliedChanges;
-import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +24,7 @@ import java.util.function.LongSupplier;
 public final class LeaseTable implements AppliedChanges.Sink {
 
     private final LongSupplier nanoTime;
+    private final Set<InstanceKey> persistent = ConcurrentHashMap.newKeySet();
     private final ConcurrentHashMap<InstanceKey, LeaseSlot> slots = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceName, ServiceLeases> services =
             new ConcurrentSkipListMap<>();
@@ -41,9 +44,15 @@ public final class LeaseTable implements AppliedChanges.Sink {
     @Override
     public void applied(AppliedChanges applied) {
         for (AppliedChanges.Entry change : lastOfEach(applied.changes())) {
+            InstanceKey key = change.instance().key();
             if (change.kind() == Kind.DELETED) {
-                remove(change.instance().key());
+                persistent.remove(key);
+                remove(key);
+            } else if (change.instance().lease().isPersistent()) {
+                persistent.add(key);
+                remove(key);
             } else {
+                persistent.remove(key);
                 put(change.instance());
             }
         }
@@ -95,6 +104,11 @@ public final class LeaseTable implements AppliedChanges.Sink {
                 services.remove(name);
             }
         }
+    }
+
+    /// Returns a live view of the persistent instances, which have no slot.
+    public Set<InstanceKey> persistent() {
+        return Collections.unmodifiableSet(persistent);
     }
 
     public int size() {

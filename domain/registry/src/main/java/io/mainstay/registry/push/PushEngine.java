@@ -2,8 +2,8 @@ package io.mainstay.registry.push;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.state.AppliedChanges;
-import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.mainstay.registry.push;
 
-import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.api.ServiceName;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,7 @@ package io.mainstay.registry.push;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceInstancesView;
-import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.api.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

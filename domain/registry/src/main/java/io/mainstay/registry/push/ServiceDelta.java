@@ -1,7 +1,7 @@
 package io.mainstay.registry.push;
 
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.api.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.mainstay.registry.relay;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.api.ServiceName;
 
 import java.nio.ByteBuffer;
 

@@ -7,6 +7,7 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.ProtectionView.Scope;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.HostLiveness;
 import io.mainstay.registry.lease.LeaseCounts;
@@ -19,7 +20,6 @@ import io.mainstay.registry.relay.HeartbeatBatch.Heartbeat;
 import io.mainstay.registry.relay.HeartbeatBatch.SessionEnd;
 import io.mainstay.registry.relay.HeartbeatBatchCodec;
 import io.mainstay.registry.relay.HeartbeatBatcher;
-import io.mainstay.registry.state.ServiceName;
 
 import java.util.ArrayList;
 import java.util.HashSet;

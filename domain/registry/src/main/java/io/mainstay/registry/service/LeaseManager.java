@@ -9,6 +9,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.EvictionLogAggregator;
@@ -19,7 +20,6 @@ import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.PeerHeartbeatTracker;
 import io.mainstay.registry.lease.PendingSessionEvictions;
 import io.mainstay.registry.lease.ProtectionConfig;
-import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

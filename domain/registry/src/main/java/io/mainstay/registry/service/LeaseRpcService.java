@@ -4,11 +4,11 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.relay.LeaseViewsCodec;
 import io.mainstay.registry.relay.ServiceNameCodec;
-import io.mainstay.registry.state.ServiceName;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -10,12 +10,12 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.InstanceTransitions;
-import io.mainstay.registry.state.ServiceName;
 import io.mainstay.registry.view.ProvisionalInstanceOverlay;
 import io.mainstay.registry.view.RegistryViews;
 
@@ -122,7 +122,9 @@ final class ProvisionalRegistrar {
         InstanceKey key = registration.key();
         int group = groupOf(ServiceName.of(key));
         ProvisionalInstanceOverlay overlay = byGroup.get(group);
-        if (overlay == null || !origin.holder().session().isEmpty()) {
+        if (overlay == null
+                || !origin.holder().session().isEmpty()
+                || registration.lease().isPersistent()) {
             return false;
         }
         switch (isolation.decide(group, key, clock.nanoTime())) {

@@ -24,6 +24,7 @@ import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.balance.ClientLoad;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
 
 import java.time.Duration;
@@ -41,18 +42,17 @@ public final class RegistryDomain implements Domain {
     private final DomainContext context;
     private final RegistryService registry;
     private final RegistryGroups registryGroups;
+    private final InstanceProbe probe;
 
     private RegistryDomain(DomainContext context) {
         this.context = context;
         this.registryGroups =
                 new RegistryGroups(
                         context.groups(), () -> context.placement().placement().services());
+        this.probe = TcpProbe.of(context.settings(), context.platform().threads());
         this.registry =
                 RegistryService.open(
-                        context.platform(),
-                        registryGroups,
-                        config(context.settings()),
-                        TcpProbe.of(context.settings(), context.platform().threads()));
+                        context.platform(), registryGroups, config(context.settings()), probe);
     }
 
     public static DomainFactory factory() {
@@ -123,6 +123,11 @@ public final class RegistryDomain implements Domain {
         context.services().register(ServiceRegistry.class, registry);
         context.services().register(RegistryService.class, registry);
         context.services().register(PushEngine.class, registry.pushEngine());
+        context.services().register(InstanceProbe.class, probe);
+        context.services()
+                .register(
+                        RegistryReadBarrier.class,
+                        new RegistryReadBarrier(context.platform().clock(), registryGroups));
     }
 
     /// Returns this node's load, unless it should neither take nor redirect clients.

@@ -19,6 +19,7 @@ import io.mainstay.registry.api.ChangeOutcome.Reason;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.LeaseView;
@@ -30,6 +31,7 @@ import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
@@ -45,7 +47,7 @@ import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.RegistryMachine;
-import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.state.ServiceSettingsTable;
 import io.mainstay.registry.view.RegistryViews;
 
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -247,12 +250,13 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                     callback.accept(outcome);
                 };
         int max = config.limits().maxInstances();
-        if (table.size() >= max && table.find(key) == null) {
+        int count = table.size() + table.persistent().size();
+        if (count >= max && instance(key).isEmpty()) {
             done.accept(
                     new Rejected(
                             Reason.LIMIT,
                             "Registration rejected: the registry has %d instances, and registry.max-instances is %d."
-                                    .formatted(table.size(), max)));
+                                    .formatted(count, max)));
             return;
         }
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
@@ -363,6 +367,60 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         return found == null ? 0 : found.revision();
     }
 
+    /// Replaces the declared status and an operator's overrides. Rejected as stale if the instance
+    /// has changed since `seen`.
+    public void amend(
+            RegisteredInstance seen,
+            ServiceInstanceStatus declared,
+            InstanceOverrides overrides,
+            Consumer<ChangeOutcome> done) {
+        String error = RegistryLimits.validate("metadata", overrides.metadata());
+        if (error == null && overrides.weight() != OWNER_WEIGHT) {
+            error = RegistryLimits.validateWeight(overrides.weight());
+        }
+        // A provisional instance has a negative revision.
+        long revision = Math.max(0, seen.revision());
+        submit(
+                error,
+                seen.key(),
+                new RegistryCommand.Amend(seen.key(), revision, declared, overrides),
+                done);
+    }
+
+    /// Sets some of a service's settings, which only its protocol interprets. An empty value removes
+    /// the entry. Settings are kept while the service has no instances.
+    public void putSettings(
+            ServiceName name, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+        submit(
+                RegistryLimits.validate("service settings", entries),
+                new InstanceKey(name.namespace(), name.service(), "*"),
+                new RegistryCommand.PutSettings(name.namespace(), name.service(), entries),
+                done);
+    }
+
+    public SortedMap<String, String> settings(ServiceName name) {
+        RegistryMachine machine = machines.get(groups.groupOf(name.namespace(), name.service()));
+        return (machine == null ? ServiceSettingsTable.EMPTY : machine.settings()).of(name);
+    }
+
+    /// Returns the services of a namespace that have settings.
+    public List<ServiceName> servicesWithSettings(String namespace) {
+        return machines.values().stream()
+                .flatMap(machine -> machine.settings().byService().keySet().stream())
+                .filter(name -> name.namespace().equals(namespace))
+                .toList();
+    }
+
+    /// Returns a live view of the keys of all persistent instances.
+    public Set<InstanceKey> persistentInstances() {
+        return table.persistent();
+    }
+
+    /// Returns whether this node leads the raft group of a service.
+    public boolean isLeader(ServiceName name) {
+        return leaseManager.isLeader(name);
+    }
+
     private void submit(
             @Nullable String error,
             InstanceKey key,
@@ -412,7 +470,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     private static EncodedCommand encode(RegistryCommand command, boolean freesSpace) {
         return new EncodedCommand(
-                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(command), freesSpace);
+                RegistryCommandCodec.levelOf(command),
+                RegistryCommandCodec.encode(command),
+                freesSpace);
     }
 
     private static ChangeOutcome outcomeOf(Result<ChangeOutcome> result) {
@@ -424,7 +484,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         LeaseSlot slot = table.find(key);
         if (slot == null) {
-            return RenewOutcome.NOT_FOUND;
+            return table.persistent().contains(key) ? RenewOutcome.RENEWED : RenewOutcome.NOT_FOUND;
         }
         if (ownerStampMs > slot.ownerStampMs()) {
             return RenewOutcome.STALE_REGISTRATION;

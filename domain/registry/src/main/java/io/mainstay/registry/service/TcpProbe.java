@@ -63,7 +63,7 @@ record TcpProbe(Threads threads, OutboundPolicy policy, List<IpNetwork> networks
             return ProbeResult.REFUSED;
         } catch (IOException | IllegalArgumentException failure) {
             LOG.debug("Probe of {}:{} failed", host, port, failure);
-            return ProbeResult.INCONCLUSIVE;
+            return ProbeResult.UNREACHABLE;
         }
     }
 }

@@ -5,7 +5,6 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -165,6 +164,16 @@ public final class RegistrySession {
         return desired.size() < max || desired.containsKey(key);
     }
 
+    /// Stops renewing an instance without cancelling it, if another session of this node has
+    /// registered it since. Returns whether one has.
+    public synchronized boolean releaseIfTakenOver(InstanceKey key) {
+        boolean isTakenOver = manager.isHeld(key) && !manager.isHeldBy(key, this);
+        if (isTakenOver) {
+            desired.remove(key);
+        }
+        return isTakenOver;
+    }
+
     public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
         synchronized (this) {
             desired.remove(key);
@@ -297,34 +306,5 @@ public final class RegistrySession {
         List<InstanceKey> existing = List.copyOf(desired.keySet());
         desired.clear();
         return existing;
-    }
-
-    /// Returns whether `existing` already matches `desired`, so that no registration needs to be
-    /// proposed.
-    static boolean isUnchanged(RegisteredInstance existing, InstanceRegistration desired) {
-        return existing.holder().equals(desired.holder())
-                && existing.host().equals(desired.host())
-                && existing.ip().equals(desired.ip())
-                && existing.port().equals(desired.port())
-                && existing.securePort().equals(desired.securePort())
-                && existing.vip().equals(desired.vip())
-                && existing.secureVip().equals(desired.secureVip())
-                && existing.zone().equals(desired.zone())
-                && existing.ownerWeight() == desired.weight()
-                && existing.labels().equals(desired.labels())
-                && existing.metadata().equals(desired.metadata())
-                && ownerAttributes(existing).equals(desired.attributes())
-                && existing.declared() == desired.declared()
-                && existing.lease().equals(desired.lease());
-    }
-
-    /// Returns the attributes without the one that an operator's weight adds.
-    private static Map<String, String> ownerAttributes(RegisteredInstance existing) {
-        if (!existing.isWeightOverridden()) {
-            return existing.attributes();
-        }
-        Map<String, String> attributes = new HashMap<>(existing.attributes());
-        attributes.remove(RegisteredInstance.OWNER_WEIGHT_ATTRIBUTE);
-        return attributes;
     }
 }

@@ -150,6 +150,11 @@ public final class RegistrySessionManager {
         }
     }
 
+    /// Returns whether a session of this node renews the instance.
+    public boolean isHeld(InstanceKey key) {
+        return holders.containsKey(key);
+    }
+
     boolean isHeldBy(InstanceKey key, RegistrySession session) {
         return holders.get(key) == session;
     }
@@ -168,8 +173,7 @@ public final class RegistrySessionManager {
     }
 
     Optional<RegisteredInstance> findUnchanged(InstanceRegistration registration) {
-        return registry.instance(registration.key())
-                .filter(existing -> RegistrySession.isUnchanged(existing, registration));
+        return registry.instance(registration.key()).filter(registration::matches);
     }
 
     /// @param mayAdopt whether an identical instance makes the registration unnecessary

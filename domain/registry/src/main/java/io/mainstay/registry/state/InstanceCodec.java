@@ -5,6 +5,7 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 

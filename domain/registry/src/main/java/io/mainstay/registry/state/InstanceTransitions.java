@@ -1,5 +1,6 @@
 package io.mainstay.registry.state;
 
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -15,8 +16,8 @@ import java.util.TreeMap;
 public final class InstanceTransitions {
     private InstanceTransitions() {}
 
-    /// Applies a registration. It replaces the existing instance, but keeps an operator's status
-    /// override and weight, and the time of the first UP. If the existing data has a newer owner
+    /// Applies a registration. It replaces the existing instance, but keeps an operator's
+    /// overrides, and the time of the first UP. If the existing data has a newer owner
     /// timestamp, only the lease restarts, as in Eureka.
     ///
     /// @param before null if the instance is new
@@ -41,29 +42,59 @@ public final class InstanceTransitions {
         }
         RegisteredInstance weightOverride =
                 before != null && before.isWeightOverridden() ? before : null;
-        return new RegisteredInstance(
-                r.key(),
-                r.holder(),
-                r.host(),
-                r.ip(),
-                r.port(),
-                r.securePort(),
-                r.vip(),
-                r.secureVip(),
-                r.zone(),
-                weightOverride == null ? r.weight() : weightOverride.weight(),
-                r.labels(),
-                r.metadata(),
-                withOwnerWeight(r.attributes(), weightOverride == null ? null : r.weight()),
-                r.declared(),
-                override,
-                r.lease(),
-                timeMs,
-                upSinceMs,
-                timeMs,
-                r.ownerStampMs(),
+        RegisteredInstance after =
+                new RegisteredInstance(
+                        r.key(),
+                        r.holder(),
+                        r.host(),
+                        r.ip(),
+                        r.port(),
+                        r.securePort(),
+                        r.vip(),
+                        r.secureVip(),
+                        r.zone(),
+                        weightOverride == null ? r.weight() : weightOverride.weight(),
+                        r.labels(),
+                        r.metadata(),
+                        withOwnerWeight(r.attributes(), weightOverride == null ? null : r.weight()),
+                        r.declared(),
+                        override,
+                        r.lease(),
+                        timeMs,
+                        upSinceMs,
+                        timeMs,
+                        r.ownerStampMs(),
+                        offset,
+                        offset);
+        if (before == null) {
+            return after;
+        }
+        InstanceOverrides kept = InstanceOverrides.of(before);
+        return kept.metadata().isEmpty() && kept.exactWeight().isEmpty()
+                ? after
+                : amend(after, r.declared(), kept.withStatus(override), offset, timeMs);
+    }
+
+    /// Replaces the declared status and all of an operator's overrides.
+    static RegisteredInstance amend(
+            RegisteredInstance before,
+            ServiceInstanceStatus declared,
+            InstanceOverrides overrides,
+            long offset,
+            long timeMs) {
+        InstanceRegistration owner = InstanceRegistration.of(before);
+        return copyWith(
+                before,
+                overrides.weight() == ServiceRegistry.OWNER_WEIGHT
+                        ? owner.weight()
+                        : overrides.weight(),
+                overrides.attributesOver(owner),
+                declared,
+                overrides.status(),
+                merge(owner.metadata(), overrides.metadata()),
                 offset,
-                offset);
+                timeMs,
+                before.registration());
     }
 
     /// Sets both the override and the declared status. The operator's status therefore applies,
@@ -105,6 +136,7 @@ public final class InstanceTransitions {
             return attributes;
         }
         TreeMap<String, String> all = new TreeMap<>(attributes);
+        all.remove(InstanceOverrides.EXACT_WEIGHT_ATTRIBUTE);
         if (weight == null) {
             all.remove(RegisteredInstance.OWNER_WEIGHT_ATTRIBUTE);
         } else {

@@ -3,6 +3,7 @@ package io.mainstay.registry.state;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

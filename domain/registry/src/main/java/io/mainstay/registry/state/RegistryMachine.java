@@ -15,8 +15,10 @@ import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.command.RegistryCommand.Amend;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
@@ -24,6 +26,7 @@ import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.Override;
 import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
+import io.mainstay.registry.command.RegistryCommand.PutSettings;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.command.StringPool;
@@ -51,6 +54,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private final TreeMap<ServiceName, RegisteredService> services = new TreeMap<>();
     private final TreeSet<ServiceName> dirty = new TreeSet<>();
     private List<AppliedChanges.Entry> changes = new ArrayList<>();
+    private ServiceSettingsTable settings = ServiceSettingsTable.EMPTY;
+    private volatile ServiceSettingsTable publishedSettings = settings;
     // Read by the lease ticker.
     private volatile boolean protectionEnabled = true;
 
@@ -61,6 +66,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     /// Returns false if an operator has turned eviction protection off. Callable from any thread.
     public boolean isProtectionEnabled() {
         return protectionEnabled;
+    }
+
+    /// Returns the settings, which are at least as new as the published instances. Any thread.
+    public ServiceSettingsTable settings() {
+        return publishedSettings;
     }
 
     @java.lang.Override
@@ -91,6 +101,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                     case OverrideWeight(InstanceKey key, int weight) ->
                             overrideWeight(offset, timeMs, key, weight);
                     case EnableProtection(boolean enabled) -> enableProtection(offset, enabled);
+                    case Amend amend -> amend(offset, timeMs, amend);
+                    case PutSettings put -> putSettings(offset, timeMs, put);
                 });
     }
 
@@ -181,6 +193,50 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                         timeMs);
     }
 
+    private ChangeOutcome amend(long offset, long timeMs, Amend amend) {
+        RegisteredInstance before = find(amend.key());
+        if (before == null) {
+            return new NotFound();
+        }
+        if (before.revision() != amend.revision()) {
+            return new Rejected(
+                    Reason.STALE,
+                    "Instance %s was changed concurrently; try again.".formatted(amend.key()));
+        }
+        RegisteredInstance after =
+                InstanceTransitions.amend(
+                        before, amend.declared(), amend.overrides(), offset, timeMs);
+        String error = RegistryLimits.validate("metadata", after.metadata());
+        return error != null ? new Rejected(Reason.LIMIT, error) : modify(after, offset, timeMs);
+    }
+
+    private ChangeOutcome putSettings(long offset, long timeMs, PutSettings put) {
+        ServiceName name = new ServiceName(put.namespace(), put.service());
+        ServiceSettingsTable after = settings.with(name, put.entries());
+        String error = RegistryLimits.validate("service settings", after.of(name));
+        if (error != null) {
+            return new Rejected(Reason.LIMIT, error);
+        }
+        if (after.bytes() > ServiceSettingsTable.MAX_BYTES) {
+            return new Rejected(
+                    Reason.LIMIT,
+                    "The settings of all services exceed %d bytes; delete unused services."
+                            .formatted(ServiceSettingsTable.MAX_BYTES));
+        }
+        settings = after;
+        RegisteredService service = services.get(name);
+        if (service != null) {
+            // Settings affect how instances are listed. A new revision of one notifies the
+            // subscribers.
+            RegisteredInstance first = service.instances().getFirst();
+            modify(
+                    InstanceTransitions.withMetadata(first, first.metadata(), offset, timeMs),
+                    offset,
+                    timeMs);
+        }
+        return new Done(offset);
+    }
+
     private ChangeOutcome enableProtection(long offset, boolean enabled) {
         protectionEnabled = enabled;
         return new Done(offset);
@@ -239,6 +295,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
 
     @java.lang.Override
     public void publish(long appliedOffset) {
+        publishedSettings = settings;
         if (dirty.isEmpty()) {
             return;
         }
@@ -262,23 +319,30 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
 
     @java.lang.Override
     public void snapshot(SnapshotSink out) {
-        RegistrySnapshotCodec.write(protectionEnabled, services, out);
+        RegistrySnapshotCodec.write(header(), services, out);
+    }
+
+    private RegistrySnapshotCodec.Header header() {
+        return new RegistrySnapshotCodec.Header(protectionEnabled, settings);
     }
 
     /// Instances are immutable, so only the lists of them are copied.
     @java.lang.Override
     public FrozenState frozenState() {
-        boolean isProtected = protectionEnabled;
+        RegistrySnapshotCodec.Header header = header();
         TreeMap<ServiceName, RegisteredService> frozen = new TreeMap<>(services);
         frozen.replaceAll((_, service) -> service.copy());
-        return out -> RegistrySnapshotCodec.write(isProtected, frozen, out);
+        return out -> RegistrySnapshotCodec.write(header, frozen, out);
     }
 
     @java.lang.Override
     public void restore(int version, StoredInput section) {
         TreeMap<ServiceName, RegisteredService> before = new TreeMap<>(services);
         services.clear();
-        protectionEnabled = RegistrySnapshotCodec.read(version, section, stringPool, services);
+        RegistrySnapshotCodec.Header header =
+                RegistrySnapshotCodec.read(version, section, stringPool, services);
+        protectionEnabled = header.protectionEnabled();
+        settings = header.settings();
         changes = RestoredSnapshotDiff.between(before, services);
         dirty.clear();
         dirty.addAll(before.keySet());
@@ -291,7 +355,12 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     }
 
     @java.lang.Override
+    public int writtenVersion() {
+        return RegistrySnapshotCodec.versionOf(header(), services);
+    }
+
+    @java.lang.Override
     public long digest() {
-        return RegistrySnapshotCodec.digest(protectionEnabled, services);
+        return RegistrySnapshotCodec.digest(header(), services);
     }
 }

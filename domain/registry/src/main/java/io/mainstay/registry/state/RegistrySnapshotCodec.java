@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 import io.mainstay.registry.command.StringPool;
@@ -13,26 +14,42 @@ import java.util.SortedMap;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
-/// Encodes and decodes the snapshot of a [RegistryMachine], version 1.
+/// Encodes and decodes the snapshot of a [RegistryMachine].
 ///
 /// ```
-/// protection enabled (1) | per service: namespace, service, revision, count, instances
+/// protection enabled (1) | settings | per service: namespace, service, revision, count, instances
 /// ```
-/// Services and instances are sorted by name, so equal states produce equal bytes.
+/// Services and instances are sorted by name, so equal states produce equal bytes. Version 1 has
+/// no settings and no persistent instances.
 final class RegistrySnapshotCodec {
-    static final int VERSION = 1;
+    static final int VERSION = 2;
+    private static final int FIRST_VERSION = 1;
+
+    /// The state besides the instances.
+    record Header(boolean protectionEnabled, ServiceSettingsTable settings) {}
 
     /// The number of bytes buffered before a write to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
 
     private RegistrySnapshotCodec() {}
 
+    /// Returns the oldest version that can hold the state.
+    static int versionOf(Header header, SortedMap<ServiceName, RegisteredService> services) {
+        return header.settings().byService().isEmpty()
+                        && services.values().stream()
+                                .flatMap(service -> service.instances().stream())
+                                .noneMatch(instance -> instance.lease().isPersistent())
+                ? FIRST_VERSION
+                : VERSION;
+    }
+
     static void write(
-            boolean protectionEnabled,
-            SortedMap<ServiceName, RegisteredService> services,
-            SnapshotSink sink) {
+            Header header, SortedMap<ServiceName, RegisteredService> services, SnapshotSink sink) {
         RegistryFieldWriter out = new RegistryFieldWriter(CHUNK_BYTES + 4096);
-        out.flag(protectionEnabled);
+        out.flag(header.protectionEnabled());
+        if (versionOf(header, services) > FIRST_VERSION) {
+            header.settings().write(out);
+        }
         for (Map.Entry<ServiceName, RegisteredService> entry : services.entrySet()) {
             RegisteredService service = entry.getValue();
             out.text(entry.getKey().namespace()).text(entry.getKey().service());
@@ -49,15 +66,23 @@ final class RegistrySnapshotCodec {
         }
     }
 
-    /// Fills `services` and returns whether protection is enabled.
-    static boolean read(
+    /// Fills `services` and returns the rest of the state.
+    static Header read(
             int version,
             StoredInput section,
             StringPool stringPool,
             SortedMap<ServiceName, RegisteredService> services) {
-        Check.that(version == VERSION, "Unsupported registry snapshot version %d", version);
+        Check.that(
+                version == FIRST_VERSION || version == VERSION,
+                "Unsupported registry snapshot version %d",
+                version);
         RegistryFieldReader in = new RegistryFieldReader(section, stringPool);
-        boolean protectionEnabled = in.flag();
+        Header header =
+                new Header(
+                        in.flag(),
+                        version > FIRST_VERSION
+                                ? ServiceSettingsTable.read(in)
+                                : ServiceSettingsTable.EMPTY);
         while (in.hasMore()) {
             String namespace = in.text();
             ServiceName name = new ServiceName(namespace, in.text());
@@ -69,16 +94,15 @@ final class RegistrySnapshotCodec {
             }
             services.put(name, service);
         }
-        return protectionEnabled;
+        return header;
     }
 
     /// Returns two independent checksums over the snapshot's bytes.
-    static long digest(
-            boolean protectionEnabled, SortedMap<ServiceName, RegisteredService> services) {
+    static long digest(Header header, SortedMap<ServiceName, RegisteredService> services) {
         CRC32C low = new CRC32C();
         CRC32 high = new CRC32();
         write(
-                protectionEnabled,
+                header,
                 services,
                 bytes -> {
                     low.update(bytes.duplicate());

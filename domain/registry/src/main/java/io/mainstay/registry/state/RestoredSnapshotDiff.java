@@ -2,6 +2,7 @@ package io.mainstay.registry.state;
 
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceName;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -5,8 +5,8 @@ import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.state.AppliedChanges;
-import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
 

@@ -165,7 +165,7 @@ class EvictionDeciderTest {
         run(100_000);
         assertThat(evictedAt).isEmpty();
         assertThat(scopes.stream().filter(EvictionDecider.Scope::tripped)).isNotEmpty();
-        assertThat(table.of(new io.mainstay.registry.state.ServiceName("default", "A")))
+        assertThat(table.of(new io.mainstay.registry.api.ServiceName("default", "A")))
                 .allMatch(slot -> !slot.suspendReason().isEmpty());
     }
 

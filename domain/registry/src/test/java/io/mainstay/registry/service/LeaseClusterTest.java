@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.PeerHeartbeatTracker;
 import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.service.SimulatedLeaseCluster.Client;
-import io.mainstay.registry.state.ServiceName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,6 +11,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
@@ -18,7 +19,6 @@ import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.relay.HeartbeatBatch;
 import io.mainstay.registry.state.RegistryMachine;
-import io.mainstay.registry.state.ServiceName;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

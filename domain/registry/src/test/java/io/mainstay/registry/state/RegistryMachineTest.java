@@ -106,7 +106,11 @@ class RegistryMachineTest {
                             statuses.put(key, declared);
                         }
                     }
-                    case PutMetadata _, OverrideWeight _, EnableProtection _ -> {}
+                    case PutMetadata _,
+                            OverrideWeight _,
+                            EnableProtection _,
+                            RegistryCommand.Amend _,
+                            RegistryCommand.PutSettings _ -> {}
                 }
             }
             if (random.nextInt(5) == 0) {
@@ -303,7 +307,7 @@ class RegistryMachineTest {
 
         ByteBuffer bytes = ByteBuffer.allocate(4_096);
         frozen.snapshot(bytes::put);
-        source.restore(source.snapshotVersion(), bytes.flip());
+        source.restore(source.writtenVersion(), bytes.flip());
 
         assertThat(source.digest()).isEqualTo(digest);
     }

@@ -7,7 +7,9 @@ import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
@@ -42,9 +44,13 @@ class RegistrySimulationTest {
         private static final LeaseTerms LEASE = new LeaseTerms(1_000, 3_000);
         private static final ServiceInstanceStatus[] STATUSES = ServiceInstanceStatus.values();
 
+        /// Those of the replica that started last, for revisions that are often current.
+        private RegistryViews views = new RegistryViews(180_000);
+
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            return List.of(new RegistryMachine(new RegistryViews(180_000)));
+            views = new RegistryViews(180_000);
+            return List.of(new RegistryMachine(views));
         }
 
         @Override
@@ -54,21 +60,40 @@ class RegistrySimulationTest {
 
         @Override
         public Command command(int group, long number, RandomGenerator random) {
+            RegistryCommand command = change(number, random);
             return new Command(
-                    MachineId.REGISTRY, 1, RegistryCommandCodec.encode(change(number, random)));
+                    MachineId.REGISTRY,
+                    RegistryCommandCodec.levelOf(command),
+                    RegistryCommandCodec.encode(command));
         }
 
-        private static RegistryCommand change(long number, RandomGenerator random) {
+        private RegistryCommand change(long number, RandomGenerator random) {
             InstanceKey key =
                     RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(8));
             ServiceInstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
-            return switch (random.nextInt(9)) {
+            return switch (random.nextInt(13)) {
                 case 0 -> new Cancel(key);
                 case 1 -> new Evict(key, random.nextLong(2_000));
                 case 2 -> new RegistryCommand.Override(key, status);
                 case 3 -> new ClearOverride(key, status);
                 case 4 -> new PutMetadata(key, new TreeMap<>(Map.of("k", "v" + number)));
                 case 5 -> new EnableProtection(random.nextBoolean());
+                case 6 ->
+                        new Register(
+                                RegistryTestData.registration(key, status, LeaseTerms.PERSISTENT));
+                case 7 ->
+                        new RegistryCommand.PutSettings(
+                                key.namespace(),
+                                key.service(),
+                                new TreeMap<>(
+                                        Map.of("k", random.nextBoolean() ? "" : "v" + number)));
+                case 8, 9 ->
+                        new RegistryCommand.Amend(
+                                key,
+                                views.instance(key).map(RegisteredInstance::revision).orElse(0L),
+                                status,
+                                new InstanceOverrides(
+                                        50, "0.5", null, new TreeMap<>(Map.of("a", "v" + number))));
                 default -> new Register(RegistryTestData.registration(key, status, LEASE));
             };
         }

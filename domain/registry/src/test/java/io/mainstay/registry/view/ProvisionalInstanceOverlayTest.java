@@ -9,10 +9,10 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.state.InstanceTransitions;
 import io.mainstay.registry.state.RegistryMachine;
-import io.mainstay.registry.state.ServiceName;
 
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,27 @@ public interface AddressAnnouncer extends AutoCloseable {
     @Override
     void close();
 
+    static AddressAnnouncer of(Runnable tick, Runnable close) {
+        return new AddressAnnouncer() {
+            @Override
+            public void tick() {
+                tick.run();
+            }
+
+            @Override
+            public void close() {
+                close.run();
+            }
+        };
+    }
+
+    /// Announces an instance to Nacos clients.
+    interface InNacos {
+        /// @param service `GROUP@@name`
+        AddressAnnouncer instance(
+                String namespace, String service, String cluster, String host, int port);
+    }
+
     /// Announces an instance of a service in the default namespace.
     interface InRegistry {
         AddressAnnouncer instance(String service, String host, int port);

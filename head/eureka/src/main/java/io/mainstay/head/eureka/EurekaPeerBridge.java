@@ -1,13 +1,18 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.head.web.BridgeHttpClient;
+import io.mainstay.head.web.BridgeUrl;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 
 /// Replicates registrations to and from existing Eureka servers during a migration, so that an
 /// instance registered on either side is visible on both.
@@ -20,13 +25,15 @@ import java.util.List;
 /// when the peer stops sending heartbeats for it.
 public final class EurekaPeerBridge implements AutoCloseable {
 
+    static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+
     private static final Duration TICK_INTERVAL = Duration.ofMillis(500);
 
     private final ServiceRegistry outbound;
     private final ServiceRegistry inbound;
     private final List<Peer> peers = new ArrayList<>();
 
-    private record Peer(EurekaPeerReplicator replicator, Handle ticker, EurekaPeerClient client) {}
+    private record Peer(EurekaPeerReplicator replicator, Handle ticker, BridgeHttpClient client) {}
 
     private EurekaPeerBridge(ServiceRegistry outbound, ServiceRegistry inbound) {
         this.outbound = outbound;
@@ -52,7 +59,7 @@ public final class EurekaPeerBridge implements AutoCloseable {
         if (urls.isEmpty()) {
             return none(registry);
         }
-        List<EurekaPeerUrl> parsed = urls.stream().map(EurekaPeerUrl::parse).distinct().toList();
+        List<BridgeUrl> parsed = urls.stream().map(EurekaPeerBridge::parseUrl).distinct().toList();
         List<EurekaPeerOutbox> outboxes =
                 parsed.stream().map(url -> new EurekaPeerOutbox()).toList();
         EurekaPeerBridge bridge =
@@ -60,8 +67,8 @@ public final class EurekaPeerBridge implements AutoCloseable {
                         new PeerOutboundRegistry(registry, namespace, outboxes),
                         new PeerInboundRegistry(registry, outboxes));
         for (int i = 0; i < parsed.size(); i++) {
-            EurekaPeerUrl url = parsed.get(i);
-            EurekaPeerClient client = new EurekaPeerClient(vertx, url);
+            BridgeUrl url = parsed.get(i);
+            BridgeHttpClient client = new BridgeHttpClient(vertx, url, headers(url));
             EurekaPeerReplicator replicator =
                     new EurekaPeerReplicator(
                             url, platform, bridge.inbound, namespace, client, outboxes.get(i));
@@ -70,6 +77,24 @@ public final class EurekaPeerBridge implements AutoCloseable {
             bridge.peers.add(new Peer(replicator, ticker, client));
         }
         return bridge;
+    }
+
+    static BridgeUrl parseUrl(String url) {
+        return BridgeUrl.parse(url, "eureka.peers", "http://user:password@host:8761/eureka/");
+    }
+
+    private static Map<String, String> headers(BridgeUrl url) {
+        String credentials = url.credentials();
+        return credentials == null
+                ? Map.of(REPLICATION_HEADER, "true")
+                : Map.of(
+                        REPLICATION_HEADER,
+                        "true",
+                        "Authorization",
+                        "Basic "
+                                + Base64.getEncoder()
+                                        .encodeToString(
+                                                credentials.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// Returns the registry for this node's clients and operators. Their changes are replicated to

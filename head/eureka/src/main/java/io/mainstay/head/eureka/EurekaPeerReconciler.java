@@ -1,5 +1,6 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.head.web.BridgeHttpClient;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -36,13 +37,13 @@ final class EurekaPeerReconciler {
 
     private final ServiceRegistry inbound;
     private final String namespace;
-    private final EurekaPeerClient client;
+    private final BridgeHttpClient client;
     private final EurekaPeerOutbox outbox;
 
     EurekaPeerReconciler(
             ServiceRegistry inbound,
             String namespace,
-            EurekaPeerClient client,
+            BridgeHttpClient client,
             EurekaPeerOutbox outbox) {
         this.inbound = inbound;
         this.namespace = namespace;
@@ -51,7 +52,7 @@ final class EurekaPeerReconciler {
     }
 
     Result run() throws IOException, InterruptedException, InvalidEurekaInputException {
-        EurekaPeerClient.Response response = client.get("apps/");
+        BridgeHttpClient.Response response = client.get("apps/");
         if (response.status() != 200) {
             throw new IOException("HTTP status " + response.status() + " for a full fetch");
         }
@@ -141,7 +142,7 @@ final class EurekaPeerReconciler {
                         .formatted(
                                 PercentCoding.encodeSegment(local.key().service()),
                                 PercentCoding.encodeSegment(local.key().instanceId()));
-        EurekaPeerClient.Response response = client.get(path);
+        BridgeHttpClient.Response response = client.get(path);
         if (response.status() != 200) {
             return;
         }

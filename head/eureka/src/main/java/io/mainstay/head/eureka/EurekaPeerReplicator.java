@@ -1,5 +1,7 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.head.web.BridgeHttpClient;
+import io.mainstay.head.web.BridgeUrl;
 import io.mainstay.platform.Platform;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -29,10 +31,10 @@ final class EurekaPeerReplicator {
     private static final long MAX_BACKOFF_MS = 5_000;
     private static final int EXPIRY_CHECK_TICKS = 10;
 
-    private final EurekaPeerUrl url;
+    private final BridgeUrl url;
     private final Platform platform;
     private final ServiceRegistry inbound;
-    private final EurekaPeerClient client;
+    private final BridgeHttpClient client;
     private final EurekaPeerOutbox outbox;
     private final EurekaPeerReconciler reconciler;
     private volatile boolean inSync;
@@ -41,11 +43,11 @@ final class EurekaPeerReplicator {
     private int ticks;
 
     EurekaPeerReplicator(
-            EurekaPeerUrl url,
+            BridgeUrl url,
             Platform platform,
             ServiceRegistry inbound,
             String namespace,
-            EurekaPeerClient client,
+            BridgeHttpClient client,
             EurekaPeerOutbox outbox) {
         this.url = url;
         this.platform = platform;
@@ -122,7 +124,7 @@ final class EurekaPeerReplicator {
             throws IOException, InterruptedException, InvalidEurekaInputException {
         boolean responded = false;
         try {
-            EurekaPeerClient.Response response =
+            BridgeHttpClient.Response response =
                     client.post("peerreplication/batch/", EurekaPeerCodec.encodeBatch(items));
             if (response.status() != 200) {
                 throw new IOException("HTTP status " + response.status() + " for a batch");

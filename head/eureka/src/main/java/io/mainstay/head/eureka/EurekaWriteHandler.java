@@ -45,7 +45,7 @@ final class EurekaWriteHandler {
     /// Returns whether a peer sent the request. Replication applies only to the `default`
     /// namespace.
     private static boolean isReplication(HttpServerRequest request, String namespace) {
-        return "true".equalsIgnoreCase(request.headers().get(EurekaPeerClient.REPLICATION_HEADER))
+        return "true".equalsIgnoreCase(request.headers().get(EurekaPeerBridge.REPLICATION_HEADER))
                 && namespace.equals(InstanceKey.DEFAULT_NAMESPACE);
     }
 

@@ -207,12 +207,12 @@ class EurekaPeerBridgeTest {
     @Test
     void invalidUrlIsRejectedWithoutLeakingCredentials() {
         for (String url : List.of("ftp://u:secret@h/", "http:///eureka", "http://u:secret@h h/")) {
-            assertThatThrownBy(() -> EurekaPeerUrl.parse(url))
+            assertThatThrownBy(() -> EurekaPeerBridge.parseUrl(url))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("eureka.peers")
                     .hasMessageNotContaining("secret");
         }
-        assertThat(EurekaPeerUrl.parse("https://u:secret@host/eureka").toString())
+        assertThat(EurekaPeerBridge.parseUrl("https://u:secret@host/eureka").toString())
                 .isEqualTo("https://host:443/eureka/");
     }
 }

@@ -1,11 +1,14 @@
 package io.mainstay.head.nacos;
 
+import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.nacos.bridge.NacosBridge;
+import io.mainstay.head.nacos.naming.NacosNaming;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.transport.NacosServer;
 
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Adds the Nacos listeners to a node.
 public final class NacosHeadFactory implements HeadFactory {
@@ -30,9 +34,19 @@ public final class NacosHeadFactory implements HeadFactory {
     }
 
     @Override
+    public List<Setting> settings() {
+        return Stream.of(NacosNaming.SETTINGS, NacosBridge.SETTINGS).flatMap(List::stream).toList();
+    }
+
+    @Override
+    public void prepare(HeadContext context) {
+        NacosNaming.offerAnnouncer(context.services());
+    }
+
+    @Override
     public List<SettingViolation> check(SettingValues values) {
         return PORT.port(values) <= NacosServer.MAX_HTTP_PORT
-                ? List.of()
+                ? NacosBridge.check(values, PORT.isEnabled(values))
                 : List.of(
                         new SettingViolation(
                                 "nacos.port",
@@ -65,6 +79,8 @@ public final class NacosHeadFactory implements HeadFactory {
         NacosRoutes routes = new NacosRoutes();
         List<AutoCloseable> parts = new ArrayList<>();
         try {
+            parts.add(NacosNaming.start(context, routes));
+            NacosBridge.start(context).ifPresent(parts::add);
             NacosServer server = NacosServer.start(context, PORT, routes);
             return new NacosHead(server, parts);
         } catch (IOException | RuntimeException failed) {

@@ -138,6 +138,17 @@ public final class SeataHeadFactory implements HeadFactory {
                             .get(AddressAnnouncer.InRegistry.class)
                             .instance(cluster, address.host(), address.port()));
         }
+        if (types.contains(SeataSettings.NACOS)) {
+            announcers.add(
+                    context.services()
+                            .get(AddressAnnouncer.InNacos.class)
+                            .instance(
+                                    context.settings().text(SeataSettings.NACOS_NAMESPACE),
+                                    context.settings().text(SeataSettings.NACOS_SERVICE),
+                                    cluster,
+                                    address.host(),
+                                    address.port()));
+        }
         if (types.contains(SeataSettings.ZOOKEEPER)) {
             announcers.add(
                     context.services()

@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -15,9 +16,12 @@ final class SeataSettings {
     static final String ADVERTISED_HOST = "seata.advertised-host";
     static final String REGISTRY_TYPES = "seata.registry.types";
     static final String REGISTRY_CLUSTER = "seata.registry.cluster";
+    static final String NACOS_SERVICE = "seata.registry.nacos-service";
+    static final String NACOS_NAMESPACE = "seata.registry.nacos-namespace";
     static final String UNDO_LOG_DAYS = "seata.undo-log.keep-days";
     static final String UNDO_LOG_INTERVAL = "seata.undo-log.clean-interval-ms";
 
+    static final String NACOS = "nacos";
     static final String EUREKA = "eureka";
     static final String ZOOKEEPER = "zk";
 
@@ -39,12 +43,22 @@ final class SeataSettings {
                             Type.LIST,
                             REGISTRY_TYPES,
                             "",
-                            "Registries in which this node registers itself for Seata clients: eureka (the service registry), zk (the znode tree), or both."),
+                            "Registries in which this node registers itself for Seata clients: any of eureka, nacos and zk."),
                     Setting.of(
                             Type.TEXT,
                             REGISTRY_CLUSTER,
                             "default",
                             "Name that this node registers under: the value of the clients' seata.service.vgroup-mapping."),
+                    Setting.of(
+                            Type.TEXT,
+                            NACOS_SERVICE,
+                            "SEATA_GROUP@@seata-server",
+                            "Nacos service that this node registers under: the clients' seata.registry.nacos.group and application, joined by @@."),
+                    Setting.of(
+                            Type.TEXT,
+                            NACOS_NAMESPACE,
+                            "default",
+                            "Namespace of seata.registry.nacos-service."),
                     Setting.number(
                             UNDO_LOG_DAYS,
                             "7",
@@ -72,12 +86,18 @@ final class SeataSettings {
                             ADVERTISED_HOST,
                             "host or host:port, with a host of up to 64 characters"));
         }
-        if (!List.of(EUREKA, ZOOKEEPER).containsAll(values.list(REGISTRY_TYPES))) {
-            found.add(invalid(values, REGISTRY_TYPES, "eureka, zk, or both"));
+        if (!List.of(EUREKA, NACOS, ZOOKEEPER).containsAll(values.list(REGISTRY_TYPES))) {
+            found.add(invalid(values, REGISTRY_TYPES, "any of eureka, nacos and zk"));
         }
         if (!values.text(REGISTRY_CLUSTER).matches("\\w[\\w.-]{0,63}")) {
             found.add(
                     invalid(values, REGISTRY_CLUSTER, "1 to 64 letters, digits, '_', '.' or '-'"));
+        }
+        if (!values.text(NACOS_SERVICE).matches("[\\w.:-]{1,120}@@[\\w.:-]{1,120}")) {
+            found.add(invalid(values, NACOS_SERVICE, "GROUP@@name"));
+        }
+        if (!NamespaceName.isValid(values.text(NACOS_NAMESPACE))) {
+            found.add(invalid(values, NACOS_NAMESPACE, NamespaceName.RULE));
         }
         return found;
     }

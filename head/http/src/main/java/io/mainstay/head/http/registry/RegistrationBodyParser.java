@@ -3,6 +3,7 @@ package io.mainstay.head.http.registry;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.TreeMap;
 
 /// Parses a manual registration from the body of `PUT instances/{service}/{id}`.
 ///
@@ -45,6 +47,8 @@ final class RegistrationBodyParser {
                         MIN_LEASE_MS,
                         Math.min(durationMs, MAX_INTERVAL_MS),
                         Math.min(durationMs, MAX_INTERVAL_MS));
+        TreeMap<String, String> attributes = new TreeMap<>(body.stringMap("attributes"));
+        attributes.keySet().removeIf(InstanceOverrides::isReserved);
         InstanceRegistration registration =
                 new InstanceRegistration(
                         new InstanceKey(key.namespace(), service, key.instanceId()),
@@ -60,7 +64,7 @@ final class RegistrationBodyParser {
                         body.intValue("weight", 0, MAX_WEIGHT, DEFAULT_WEIGHT),
                         body.stringMap("labels"),
                         body.stringMap("metadata"),
-                        body.stringMap("attributes"),
+                        attributes,
                         parseStatus(body.string("status", ServiceInstanceStatus.UP.name())),
                         null,
                         new LeaseTerms(intervalMs, durationMs),

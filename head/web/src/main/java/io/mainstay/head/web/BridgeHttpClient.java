@@ -1,4 +1,4 @@
-package io.mainstay.head.eureka;
+package io.mainstay.head.web;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -16,16 +16,15 @@ import io.vertx.core.http.RequestOptions;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Blocking HTTP client for one Eureka peer. A call waits up to 10 s for the response, so it must
-/// not run on an event loop.
-final class EurekaPeerClient implements AutoCloseable {
-
-    static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+/// Blocking HTTP client for a server that is being migrated from. A call waits up to 10 s for the
+/// response, so it must not run on an event loop.
+public final class BridgeHttpClient implements AutoCloseable {
 
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     private static final int RESPONSE_TIMEOUT_MS = 10_000;
@@ -34,15 +33,18 @@ final class EurekaPeerClient implements AutoCloseable {
     /// Enough for a full registry of 50,000 instances with typical metadata.
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-    record Response(int status, byte[] body) {}
+    public record Response(int status, byte[] body) {}
 
-    private final EurekaPeerUrl url;
+    private final BridgeUrl url;
     private final Context loop;
+    private final Map<String, String> headers;
     private final HttpClient client;
     private volatile @Nullable CompletableFuture<Response> pendingResponse;
     private volatile boolean closed;
 
-    EurekaPeerClient(Vertx vertx, EurekaPeerUrl url) {
+    /// @param headers sent with every request
+    public BridgeHttpClient(Vertx vertx, BridgeUrl url, Map<String, String> headers) {
+        this.headers = headers;
         this.url = url;
         this.loop = vertx.getOrCreateContext();
         this.client =
@@ -54,24 +56,34 @@ final class EurekaPeerClient implements AutoCloseable {
                                 .setDecompressionSupported(true));
     }
 
-    Response get(String path) throws IOException, InterruptedException {
-        return call(HttpMethod.GET, path, Buffer.buffer());
+    public Response get(String path) throws IOException, InterruptedException {
+        return call(HttpMethod.GET, path, "", Buffer.buffer());
     }
 
-    Response post(String path, byte[] json) throws IOException, InterruptedException {
-        return call(HttpMethod.POST, path, Buffer.buffer(json));
+    public Response post(String path, byte[] json) throws IOException, InterruptedException {
+        return call(HttpMethod.POST, path, "application/json", Buffer.buffer(json));
+    }
+
+    /// @param form URL-encoded; empty for no body
+    public Response sendForm(HttpMethod method, String path, String form)
+            throws IOException, InterruptedException {
+        return call(
+                method,
+                path,
+                "application/x-www-form-urlencoded;charset=UTF-8",
+                Buffer.buffer(form));
     }
 
     /// @throws IOException if no complete response arrives in time
     /// @throws InterruptedException if the client is closed
-    private Response call(HttpMethod method, String path, Buffer body)
+    private Response call(HttpMethod method, String path, String contentType, Buffer body)
             throws IOException, InterruptedException {
         try {
-            return callOnce(method, path, body);
+            return callOnce(method, path, contentType, body);
         } catch (ClosedException staleConnection) {
             // The peer may close a keep-alive connection just as it is reused. All calls are safe
             // to retry.
-            return callOnce(method, path, body);
+            return callOnce(method, path, contentType, body);
         }
     }
 
@@ -84,7 +96,7 @@ final class EurekaPeerClient implements AutoCloseable {
         }
     }
 
-    private Response callOnce(HttpMethod method, String path, Buffer body)
+    private Response callOnce(HttpMethod method, String path, String contentType, Buffer body)
             throws IOException, InterruptedException {
         RequestOptions options =
                 new RequestOptions()
@@ -93,13 +105,10 @@ final class EurekaPeerClient implements AutoCloseable {
                         .setPort(url.port())
                         .setURI(url.path() + path)
                         .setTimeout(RESPONSE_TIMEOUT_MS)
-                        .putHeader(HttpHeaders.ACCEPT, "application/json")
-                        .putHeader(REPLICATION_HEADER, "true");
-        if (url.authorization() != null) {
-            options.putHeader(HttpHeaders.AUTHORIZATION, url.authorization());
-        }
-        if (method == HttpMethod.POST) {
-            options.putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+                        .putHeader(HttpHeaders.ACCEPT, "application/json");
+        headers.forEach(options::putHeader);
+        if (body.length() > 0) {
+            options.putHeader(HttpHeaders.CONTENT_TYPE, contentType);
         }
         CompletableFuture<Response> response = new CompletableFuture<>();
         pendingResponse = response;
@@ -112,7 +121,7 @@ final class EurekaPeerClient implements AutoCloseable {
                 ignored ->
                         client.request(options)
                                 .compose(request -> request.send(body))
-                                .compose(EurekaPeerClient::readBody)
+                                .compose(BridgeHttpClient::readBody)
                                 .onSuccess(response::complete)
                                 .onFailure(response::completeExceptionally));
         try {

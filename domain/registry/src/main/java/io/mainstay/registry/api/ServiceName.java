@@ -1,6 +1,4 @@
-package io.mainstay.registry.state;
-
-import io.mainstay.registry.api.InstanceKey;
+package io.mainstay.registry.api;
 
 /// Identifies one service.
 public record ServiceName(String namespace, String service) implements Comparable<ServiceName> {

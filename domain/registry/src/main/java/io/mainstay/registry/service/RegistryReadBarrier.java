@@ -1,0 +1,91 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ServiceName;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// Confirms with the leaders that this node's views are current. For protocols whose clients send
+/// no revision, and would replace their list with an older one. Thread-safe.
+///
+/// A callback receives false if there is no confirmation within two seconds. It may run on an apply
+/// thread, and must not block.
+public final class RegistryReadBarrier {
+
+    private final Clock clock;
+    private final RegistryGroups groups;
+
+    /// The start of the last successful barrier, by raft group.
+    private final Map<Integer, Long> confirmedNanos = new ConcurrentHashMap<>();
+
+    public RegistryReadBarrier(Clock clock, RegistryGroups groups) {
+        this.clock = clock;
+        this.groups = groups;
+    }
+
+    /// Waits until the view of a service has every change that was acknowledged more than `maxAge`
+    /// ago. With zero, the read that follows is linearizable.
+    public void await(ServiceName name, Duration maxAge, Consumer<Boolean> done) {
+        await(groupOf(name), maxAge, done);
+    }
+
+    /// Like [#await], for all services.
+    public void awaitAll(Duration maxAge, Consumer<Boolean> done) {
+        List<RaftGroup> all = groups.all();
+        AtomicInteger remaining = new AtomicInteger(all.size());
+        AtomicBoolean isCurrent = new AtomicBoolean(true);
+        for (RaftGroup group : all) {
+            await(
+                    group,
+                    maxAge,
+                    confirmed -> {
+                        isCurrent.compareAndSet(true, confirmed);
+                        if (remaining.decrementAndGet() == 0) {
+                            done.accept(isCurrent.get());
+                        }
+                    });
+        }
+    }
+
+    private void await(RaftGroup group, Duration maxAge, Consumer<Boolean> done) {
+        long now = clock.nanoTime();
+        if (isCurrent(group, maxAge)) {
+            done.accept(true);
+            return;
+        }
+        group.awaitReadable(
+                () -> {
+                    confirmedNanos.put(group.id(), now);
+                    done.accept(true);
+                },
+                _ -> done.accept(false));
+    }
+
+    /// Returns whether [#await] would succeed immediately.
+    public boolean isCurrent(ServiceName name, Duration maxAge) {
+        return isCurrent(groupOf(name), maxAge);
+    }
+
+    private boolean isCurrent(RaftGroup group, Duration maxAge) {
+        Long confirmed = confirmedNanos.get(group.id());
+        // The only replica cannot fall behind once it has replayed its log.
+        return confirmed != null
+                && (!group.isReplicated() || clock.nanoTime() - confirmed < maxAge.toNanos());
+    }
+
+    /// Returns the Unix time of the service's raft group, on which all nodes agree within milliseconds.
+    public long timeMs(ServiceName name) {
+        return groupOf(name).timeMs();
+    }
+
+    private RaftGroup groupOf(ServiceName name) {
+        return groups.group(groups.groupOf(name.namespace(), name.service()));
+    }
+}

@@ -1,0 +1,125 @@
+package io.mainstay.registry.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.registry.RegistryTestData;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
+import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.command.RegistryCommandCodec;
+import io.mainstay.registry.lease.LeaseTable;
+import io.mainstay.registry.view.RegistryViews;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Tests persistent instances, operators' overrides and service settings in the state machine.
+class PersistentStateTest {
+
+    private static final InstanceKey KEY = RegistryTestData.key("DB", "db-1");
+    private static final InstanceRegistration LEASED =
+            RegistryTestData.registration(
+                    KEY, ServiceInstanceStatus.UP, new LeaseTerms(1_000, 3_000));
+    private static final InstanceRegistration PERSISTENT =
+            RegistryTestData.registration(KEY, ServiceInstanceStatus.UP, LeaseTerms.PERSISTENT);
+
+    private final RegistryViews views = new RegistryViews(180_000);
+    private final LeaseTable leases = new LeaseTable(() -> 0);
+    private final RegistryMachine machine =
+            new RegistryMachine(
+                    changes -> {
+                        leases.applied(changes);
+                        views.applied(changes);
+                    });
+    private long offset;
+
+    @Test
+    void persistentInstanceHasNoLeaseAndSurvivesAPendingEviction() {
+        apply(new RegistryCommand.Register(LEASED));
+        assertThat(machine.writtenVersion()).isEqualTo(1);
+        apply(new RegistryCommand.Register(PERSISTENT));
+        assertThat(apply(new RegistryCommand.Evict(KEY, 1)))
+                .isInstanceOf(ChangeOutcome.Rejected.class);
+        assertThat(leases.find(KEY)).isNull();
+        assertThat(leases.persistent()).containsExactly(KEY);
+        assertThat(machine.writtenVersion()).isEqualTo(2);
+        assertThat(RegistryCommandCodec.levelOf(new RegistryCommand.Register(PERSISTENT)))
+                .isEqualTo(FormatLevel.V0_3);
+        apply(new RegistryCommand.Cancel(KEY));
+        assertThat(leases.persistent()).isEmpty();
+    }
+
+    @Test
+    void overridesSurviveARegistrationAndRevealTheOwnersValuesWhenRemoved() {
+        apply(new RegistryCommand.Register(LEASED));
+        InstanceOverrides none = InstanceOverrides.of(instance());
+        InstanceOverrides set =
+                new InstanceOverrides(
+                        13,
+                        "0.125",
+                        ServiceInstanceStatus.OUT_OF_SERVICE,
+                        new TreeMap<>(Map.of("a", "2", "new", "")));
+        apply(new RegistryCommand.Amend(KEY, offset, ServiceInstanceStatus.UP, set));
+        apply(new RegistryCommand.Register(LEASED));
+        assertThat(InstanceOverrides.of(instance())).isEqualTo(set);
+        assertThat(instance().metadata()).containsEntry("a", "2").containsKeys("new", "größe");
+        assertThat(LEASED.matches(instance())).isTrue();
+
+        assertThat(apply(new RegistryCommand.Amend(KEY, 1, ServiceInstanceStatus.UP, none)))
+                .isInstanceOf(ChangeOutcome.Rejected.class);
+        apply(
+                new RegistryCommand.Amend(
+                        KEY, instance().revision(), ServiceInstanceStatus.UP, none));
+        assertThat(instance().metadata()).isEqualTo(LEASED.metadata());
+        assertThat(instance().attributes()).isEqualTo(LEASED.attributes());
+        assertThat(instance().weight()).isEqualTo(100);
+    }
+
+    @Test
+    void settingsAreBoundedAndCanBeRemovedAtTheLimit() {
+        String large = "x".repeat(60_000);
+        long accepted =
+                IntStream.range(0, 200)
+                        .mapToObj(i -> putSetting("S" + i, large))
+                        .filter(ChangeOutcome.Done.class::isInstance)
+                        .count();
+        assertThat(accepted).isBetween(100L, ServiceSettingsTable.MAX_BYTES / large.length());
+        putSetting("S0", "");
+        assertThat(putSetting("DB", large)).isInstanceOf(ChangeOutcome.Done.class);
+        assertThat(machine.settings().of(ServiceName.of(KEY))).containsEntry("k", large);
+    }
+
+    private ChangeOutcome putSetting(String service, String value) {
+        return apply(
+                new RegistryCommand.PutSettings(
+                        "default", service, new TreeMap<>(Map.of("k", value))));
+    }
+
+    private RegisteredInstance instance() {
+        return views.instance(KEY).orElseThrow();
+    }
+
+    private ChangeOutcome apply(RegistryCommand command) {
+        offset++;
+        ChangeOutcome outcome =
+                machine.apply(
+                                offset,
+                                offset,
+                                machine.decode(
+                                        RegistryCommandCodec.levelOf(command),
+                                        RegistryCommandCodec.encode(command)))
+                        .reply();
+        machine.publish(offset);
+        return outcome;
+    }
+}

@@ -1,0 +1,248 @@
+package io.mainstay.head.nacos.naming;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.head.nacos.transport.NacosHttpCall;
+import io.mainstay.head.nacos.transport.NacosRoutes;
+import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.head.nacos.wire.NacosFields;
+import io.mainstay.head.nacos.wire.NacosJson;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.service.RegistryService;
+import io.vertx.core.http.HttpMethod;
+
+import tools.jackson.core.JsonGenerator;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Handles HTTP registrations, heartbeats and instance queries.
+record InstanceHttpHandler(
+        RegistryService registry,
+        NacosServiceCatalog catalog,
+        InstanceListCache lists,
+        UnconnectedInstances unconnected) {
+
+    private static final int HEARTBEAT_OK = 10200;
+    private static final int HEARTBEAT_NOT_FOUND = 20404;
+
+    void addTo(NacosRoutes routes) {
+        for (String api : NacosNaming.HTTP_APIS) {
+            routes.http(HttpMethod.POST, api + "/instance", this::register);
+            routes.http(HttpMethod.DELETE, api + "/instance", this::deregister);
+            routes.http(HttpMethod.GET, api + "/instance", this::describe);
+        }
+        for (String api : List.of("/v1/ns", "/v2/ns")) {
+            routes.http(HttpMethod.PUT, api + "/instance/beat", this::heartbeat);
+            routes.http(
+                    HttpMethod.GET,
+                    api + "/instance/list",
+                    call ->
+                            lists.read(
+                                    call,
+                                    query(call),
+                                    list -> NamingCalls.respond(call, list::writeHttp)));
+        }
+        routes.http(HttpMethod.POST, "/v3/client/ns/instance", this::registerOrRenew);
+        routes.http(HttpMethod.DELETE, "/v3/client/ns/instance", this::deregister);
+        routes.http(
+                HttpMethod.GET,
+                "/v3/client/ns/instance/list",
+                call ->
+                        lists.read(
+                                call,
+                                query(call),
+                                list -> call.result(json -> json.writeRawValue(list.hosts()))));
+        routes.http(HttpMethod.GET, "/v3/admin/ns/instance/list", this::listIncludingDisabled);
+    }
+
+    private static ClientOrigin origin(NacosHttpCall call) {
+        return ClientOrigin.of(
+                call.request().remoteAddress().hostAddress(),
+                call.request().localAddress().hostAddress());
+    }
+
+    private static InstanceQuery query(NacosHttpCall call) {
+        return new InstanceQuery(
+                NamingCalls.service(call, Action.READ),
+                call.fields().string(call.version() == 1 ? "clusters" : "clusterName"),
+                call.fields().bool("healthyOnly", false));
+    }
+
+    private void register(NacosHttpCall call) {
+        NacosServiceName service = NamingCalls.service(call, Action.WRITE);
+        NacosInstance instance = NacosInstance.parseForm(call.fields());
+        unconnected.register(
+                call,
+                service,
+                instance,
+                instance.lease(),
+                origin(call),
+                () -> NamingCalls.ok(call));
+    }
+
+    private void deregister(NacosHttpCall call) {
+        unconnected.deregister(
+                call,
+                NamingCalls.service(call, Action.WRITE),
+                NacosInstanceAddress.parse(call.fields()),
+                !call.fields().bool("ephemeral", true),
+                () -> NamingCalls.ok(call));
+    }
+
+    private void registerOrRenew(NacosHttpCall call) {
+        if (!call.fields().bool("heartBeat", false)) {
+            register(call);
+            return;
+        }
+        renew(
+                call,
+                NamingCalls.service(call, Action.WRITE),
+                NacosInstanceAddress.parse(call.fields()),
+                _ -> NamingCalls.ok(call),
+                () ->
+                        call.result(
+                                NamingErrors.INSTANCE_NOT_FOUND,
+                                "instance not found",
+                                JsonGenerator::writeNull));
+    }
+
+    /// A heartbeat with the parameter `beat` describes its instance, and registers it if needed.
+    private void heartbeat(NacosHttpCall call) {
+        NacosServiceName service = NamingCalls.service(call, Action.WRITE);
+        Consumer<LeaseTerms> renewed =
+                lease -> respondToHeartbeat(call, HEARTBEAT_OK, lease.intervalMs());
+        if (call.fields().string("beat").isBlank()) {
+            renew(
+                    call,
+                    service,
+                    NacosInstanceAddress.parse(call.fields()),
+                    renewed,
+                    () ->
+                            respondToHeartbeat(
+                                    call, HEARTBEAT_NOT_FOUND, NacosInstance.DEFAULT_INTERVAL_MS));
+            return;
+        }
+        NacosFields json = NacosFields.parse(call.fields().string("beat"));
+        NacosInstance beat = NacosInstance.parseJson(json);
+        NacosInstanceAddress address =
+                new NacosInstanceAddress(
+                        beat.address().ip(),
+                        beat.address().port(),
+                        NacosInstanceAddress.parseCluster(
+                                json.string("cluster").isEmpty() ? call.fields() : json));
+        NacosInstance instance =
+                new NacosInstance(address, "", beat.weight(), true, true, true, beat.metadata());
+        renew(
+                call,
+                service,
+                address,
+                renewed,
+                () ->
+                        unconnected.register(
+                                call,
+                                service,
+                                instance,
+                                instance.lease(),
+                                origin(call),
+                                () -> renewed.accept(instance.lease())));
+    }
+
+    /// An isolated node rejects the heartbeat, so that the client sends it to a node that can forward it.
+    private void renew(
+            NacosHttpCall call,
+            NacosServiceName service,
+            NacosInstanceAddress address,
+            Consumer<LeaseTerms> renewed,
+            Runnable notFound) {
+        InstanceKey key = address.keyIn(service);
+        Consumer<RegisteredInstance> onRenewed =
+                instance -> {
+                    if (instance.declared() == ServiceInstanceStatus.DOWN
+                            && instance.override() != ServiceInstanceStatus.DOWN) {
+                        // A heartbeat makes an instance healthy. The next one retries a failure.
+                        registry.amend(
+                                instance,
+                                NacosInstanceMapper.declaredStatus(instance, true),
+                                InstanceOverrides.of(instance),
+                                _ -> {});
+                    }
+                    renewed.accept(instance.lease());
+                };
+        unconnected
+                .renew(key, origin(call))
+                .filter(_ -> catalog.isRecent(service))
+                .ifPresentOrElse(
+                        onRenewed,
+                        () ->
+                                catalog.whenCurrent(
+                                        call,
+                                        service,
+                                        () ->
+                                                unconnected
+                                                        .renew(key, origin(call))
+                                                        .ifPresentOrElse(onRenewed, notFound)));
+    }
+
+    private static void respondToHeartbeat(NacosHttpCall call, int code, int intervalMs) {
+        call.json(
+                NacosJson.object(
+                        json -> {
+                            json.writeNumberProperty("clientBeatInterval", intervalMs);
+                            json.writeNumberProperty("code", code);
+                            json.writeBooleanProperty("lightBeatEnabled", true);
+                        }));
+    }
+
+    private void describe(NacosHttpCall call) {
+        NacosServiceName service = NamingCalls.service(call, Action.READ);
+        NacosInstanceAddress address = NacosInstanceAddress.parse(call.fields());
+        catalog.whenCurrent(
+                call,
+                service,
+                () -> {
+                    NacosInstance instance =
+                            catalog.find(service, address)
+                                    .map(NacosInstanceMapper::toNacos)
+                                    .orElseThrow(
+                                            () ->
+                                                    new NacosException(
+                                                            NacosException.Kind.NOT_FOUND,
+                                                            "There is no such instance."));
+                    if (call.version() == 3) {
+                        call.result(json -> instance.write(json, service));
+                        return;
+                    }
+                    NamingCalls.respond(
+                            call,
+                            json -> {
+                                json.writeStringProperty(
+                                        call.version() == 1 ? "service" : "serviceName",
+                                        service.grouped());
+                                instance.writeSummary(json, service);
+                            });
+                });
+    }
+
+    private void listIncludingDisabled(NacosHttpCall call) {
+        InstanceQuery query = query(call);
+        catalog.whenCurrent(
+                call,
+                query.service(),
+                () -> {
+                    if (!catalog.exists(query.service())) {
+                        throw new NacosException(
+                                NacosException.Kind.NOT_FOUND, "There is no such service.");
+                    }
+                    List<NacosInstance> instances =
+                            query.inClusters(catalog)
+                                    .filter(instance -> instance.healthy() || !query.healthyOnly())
+                                    .toList();
+                    call.result(json -> NacosInstance.writeAll(json, query.service(), instances));
+                });
+    }
+}

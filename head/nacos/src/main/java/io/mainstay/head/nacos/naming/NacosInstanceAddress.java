@@ -1,0 +1,38 @@
+package io.mainstay.head.nacos.naming;
+
+import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.head.nacos.wire.NacosFields;
+import io.mainstay.registry.api.InstanceKey;
+
+import java.util.regex.Pattern;
+
+/// Identifies an instance within a Nacos service.
+public record NacosInstanceAddress(String ip, int port, String cluster) {
+
+    static final String DEFAULT_CLUSTER = "DEFAULT";
+    private static final Pattern CLUSTER = Pattern.compile("[^\\s,#]{1,64}");
+
+    static NacosInstanceAddress parse(NacosFields fields) {
+        fields.required("port");
+        return new NacosInstanceAddress(
+                fields.required("ip"), fields.integer("port", 0), parseCluster(fields));
+    }
+
+    static String parseCluster(NacosFields fields) {
+        String cluster = fields.string("clusterName", fields.string("cluster", DEFAULT_CLUSTER));
+        if (!CLUSTER.matcher(cluster).matches()) {
+            throw NacosException.invalid(
+                    "Parameter 'clusterName' must have up to 64 characters, without spaces, ',' or '#'.");
+        }
+        return cluster;
+    }
+
+    /// Returns the id that Nacos generates. It includes the spelling of the service.
+    String idIn(NacosServiceName service) {
+        return ip + "#" + port + "#" + cluster + "#" + service.grouped();
+    }
+
+    public InstanceKey keyIn(NacosServiceName service) {
+        return new InstanceKey(service.namespace(), service.inRegistry().service(), idIn(service));
+    }
+}

@@ -1,0 +1,169 @@
+package io.mainstay.head.nacos.naming;
+
+import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryLimits;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Converts between Nacos instances and registry instances. Values without a field in the registry
+/// are stored as attributes.
+public final class NacosInstanceMapper {
+
+    /// The holder of instances that no connection owns: persistent ones, and those with HTTP heartbeats.
+    static final String UNCONNECTED_HOLDER = "nacos";
+
+    /// The holder of the addresses that nodes announce for themselves.
+    public static final String NODE_HOLDER = "nacos-announcer";
+
+    /// `GROUP@@name` as registered. Absent on instances of other protocols.
+    static final String SERVICE = "nacos.service";
+
+    /// The address from which a persistent instance was registered, which decides if it is probed.
+    static final String SOURCE = "nacos.source";
+
+    private static final String ID = "nacos.instanceId";
+    private static final String WEIGHT = "nacos.weight";
+
+    /// Needed because the status of an instance that is both disabled and unhealthy is DOWN.
+    private static final String DISABLED = "nacos.disabled";
+
+    private static final String CLUSTER_LABEL = "cluster";
+
+    /// The metadata key by which Spring Cloud Alibaba marks an HTTPS port.
+    private static final String SECURE = "secure";
+
+    private static final double WEIGHT_SCALE = 100;
+    private static final Pattern DECIMAL = Pattern.compile("\\d{1,5}\\.\\d{1,20}(E-\\d{1,3})?");
+
+    private NacosInstanceMapper() {}
+
+    /// @param source see [#SOURCE]; ignored unless the lease is persistent
+    /// @throws NacosException if the instance exceeds a limit of the registry
+    public static InstanceRegistration toRegistration(
+            NacosServiceName service,
+            NacosInstance instance,
+            String holder,
+            LeaseTerms lease,
+            String source) {
+        NacosInstanceAddress address = instance.address();
+        InstanceKey key = address.keyIn(service);
+        int weight = scaleWeight(instance.weight());
+        TreeMap<String, String> attributes = new TreeMap<>();
+        attributes.put(SERVICE, service.grouped());
+        if (!instance.id().isEmpty() && !instance.id().equals(key.instanceId())) {
+            attributes.put(ID, instance.id());
+        }
+        if (weight / WEIGHT_SCALE != instance.weight()) {
+            attributes.put(WEIGHT, Double.toString(instance.weight()));
+        }
+        if (!instance.enabled()) {
+            attributes.put(DISABLED, "true");
+        }
+        if (lease.isPersistent()) {
+            attributes.put(SOURCE, source);
+        }
+        boolean isSecure = Boolean.parseBoolean(instance.metadata().get(SECURE));
+        String vip = key.service().toLowerCase(Locale.ROOT);
+        InstanceRegistration registration =
+                new InstanceRegistration(
+                        key,
+                        holder,
+                        address.ip(),
+                        address.ip(),
+                        new RegisteredInstance.Endpoint(address.port(), !isSecure),
+                        new RegisteredInstance.Endpoint(isSecure ? address.port() : 0, isSecure),
+                        vip,
+                        vip,
+                        instance.metadata().getOrDefault("zone", ""),
+                        weight,
+                        new TreeMap<>(Map.of(CLUSTER_LABEL, address.cluster())),
+                        instance.metadata(),
+                        attributes,
+                        status(instance.healthy(), instance.enabled()),
+                        null,
+                        lease,
+                        0);
+        String error = RegistryLimits.validate(registration);
+        if (error != null) {
+            throw NacosException.invalid(error);
+        }
+        return registration;
+    }
+
+    /// Converts to the registry's scale. A positive weight stays positive.
+    static int scaleWeight(double weight) {
+        return weight == 0 ? 0 : Math.clamp(Math.round(weight * WEIGHT_SCALE), 1, 10_000);
+    }
+
+    private static ServiceInstanceStatus status(boolean healthy, boolean enabled) {
+        if (!healthy) {
+            return ServiceInstanceStatus.DOWN;
+        }
+        return enabled ? ServiceInstanceStatus.UP : ServiceInstanceStatus.OUT_OF_SERVICE;
+    }
+
+    /// Returns the declared status of a Nacos instance after a change of its health.
+    static ServiceInstanceStatus declaredStatus(RegisteredInstance instance, boolean healthy) {
+        return status(healthy, !instance.attributes().containsKey(DISABLED));
+    }
+
+    static boolean isDeclaredEnabled(RegisteredInstance instance) {
+        return instance.declared() != ServiceInstanceStatus.OUT_OF_SERVICE
+                && !instance.attributes().containsKey(DISABLED);
+    }
+
+    public static NacosInstance toNacos(RegisteredInstance instance) {
+        SortedMap<String, String> metadata = instance.metadata();
+        if (instance.securePort().enabled() && !Boolean.parseBoolean(metadata.get(SECURE))) {
+            metadata = new TreeMap<>(metadata);
+            metadata.put(SECURE, "true");
+        }
+
+        ServiceInstanceStatus status = instance.status();
+        return new NacosInstance(
+                addressOf(instance),
+                instance.attributes().getOrDefault(ID, instance.key().instanceId()),
+                weightOf(instance),
+                status == ServiceInstanceStatus.UP
+                        || status == ServiceInstanceStatus.OUT_OF_SERVICE,
+                instance.override() == null
+                        ? isDeclaredEnabled(instance)
+                        : instance.override() != ServiceInstanceStatus.OUT_OF_SERVICE,
+                !instance.lease().isPersistent(),
+                metadata);
+    }
+
+    /// The admin API can set any attribute, so the exact weight counts only if it fits the scaled one.
+    private static double weightOf(RegisteredInstance instance) {
+        String exact =
+                instance.attributes()
+                        .get(
+                                instance.isWeightOverridden()
+                                        ? InstanceOverrides.EXACT_WEIGHT_ATTRIBUTE
+                                        : WEIGHT);
+        return exact != null
+                        && DECIMAL.matcher(exact).matches()
+                        && scaleWeight(Double.parseDouble(exact)) == instance.weight()
+                ? Double.parseDouble(exact)
+                : instance.weight() / WEIGHT_SCALE;
+    }
+
+    static NacosInstanceAddress addressOf(RegisteredInstance instance) {
+        return new NacosInstanceAddress(
+                instance.ip().isEmpty() ? instance.host() : instance.ip(),
+                (instance.securePort().enabled() ? instance.securePort() : instance.port())
+                        .number(),
+                instance.labels()
+                        .getOrDefault(CLUSTER_LABEL, NacosInstanceAddress.DEFAULT_CLUSTER));
+    }
+}

@@ -1,0 +1,117 @@
+package io.mainstay.head.nacos.naming;
+
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceOverrides;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceName;
+import io.mainstay.registry.lease.InstanceProbe;
+import io.mainstay.registry.service.RegistryService;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Sets the health of persistent instances from TCP probes, for the services that this node leads.
+/// An instance that may not be probed keeps its health. Confined to the thread that calls [#tick].
+final class PersistentInstanceProber {
+
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int MAX_PENDING = 256;
+
+    /// A refused connection counts at once, and timeouts after this many in a row.
+    private static final int MAX_TIMEOUTS = 3;
+
+    private final Clock clock;
+    private final RegistryService registry;
+    private final NacosServiceCatalog catalog;
+    private final InstanceProbe probe;
+    private final Queue<InstanceKey> due = new ArrayDeque<>();
+    private long roundNanos;
+
+    // Shared with the probes' threads.
+    private final AtomicInteger pending = new AtomicInteger();
+    private final Map<InstanceKey, Integer> timeouts = new ConcurrentHashMap<>();
+
+    PersistentInstanceProber(
+            Clock clock,
+            RegistryService registry,
+            NacosServiceCatalog catalog,
+            InstanceProbe probe) {
+        this.clock = clock;
+        this.registry = registry;
+        this.catalog = catalog;
+        this.probe = probe;
+        this.roundNanos = clock.nanoTime();
+    }
+
+    void tick() {
+        if (due.isEmpty()
+                && pending.get() == 0
+                && clock.nanoTime() - roundNanos >= INTERVAL_NANOS) {
+            roundNanos = clock.nanoTime();
+            timeouts.keySet().retainAll(registry.persistentInstances());
+            due.addAll(registry.persistentInstances());
+        }
+        while (!due.isEmpty() && pending.get() < MAX_PENDING) {
+            InstanceKey key = due.remove();
+            if (registry.isLeader(ServiceName.of(key))) {
+                registry.instance(key).ifPresent(this::probe);
+            }
+        }
+    }
+
+    private void probe(RegisteredInstance instance) {
+        NacosInstanceAddress address = NacosInstanceMapper.addressOf(instance);
+        NacosClusterSettings settings = settingsOf(instance);
+        String source = instance.attributes().get(NacosInstanceMapper.SOURCE);
+        if (source == null || !settings.isProbed()) {
+            return;
+        }
+        pending.incrementAndGet();
+        probe.probe(
+                address.ip(),
+                settings.usesInstancePort() ? address.port() : settings.checkPort(),
+                source,
+                result -> {
+                    pending.decrementAndGet();
+                    if (settings.equals(settingsOf(instance))) {
+                        onResult(instance, result);
+                    }
+                });
+    }
+
+    private NacosClusterSettings settingsOf(RegisteredInstance instance) {
+        return catalog.settings(
+                NacosServiceName.of(instance), NacosInstanceMapper.addressOf(instance).cluster());
+    }
+
+    private void onResult(RegisteredInstance instance, InstanceProbe.ProbeResult result) {
+        switch (result) {
+            case ALIVE -> setHealth(instance, true);
+            case REFUSED -> setHealth(instance, false);
+            case UNREACHABLE -> {
+                if (timeouts.merge(instance.key(), 1, Integer::sum) >= MAX_TIMEOUTS) {
+                    setHealth(instance, false);
+                }
+            }
+            case INCONCLUSIVE -> {}
+        }
+    }
+
+    private void setHealth(RegisteredInstance instance, boolean healthy) {
+        timeouts.remove(instance.key());
+        if (healthy == (instance.declared() == ServiceInstanceStatus.DOWN)) {
+            // The next round retries a failure.
+            registry.amend(
+                    instance,
+                    NacosInstanceMapper.declaredStatus(instance, healthy),
+                    InstanceOverrides.of(instance),
+                    _ -> {});
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.mainstay.head.nacos.naming;
+
+import io.mainstay.head.nacos.transport.NacosCall;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.session.ChangeOutcomeCombiner;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Registers the instances that no connection owns: persistent ones, and those with HTTP heartbeats.
+record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalog) {
+
+    void register(
+            NacosCall call,
+            NacosServiceName service,
+            NacosInstance instance,
+            LeaseTerms lease,
+            ClientOrigin origin,
+            Runnable done) {
+        InstanceRegistration registration =
+                NacosInstanceMapper.toRegistration(
+                        service,
+                        instance,
+                        NacosInstanceMapper.UNCONNECTED_HOLDER,
+                        lease,
+                        origin.address());
+        if (!lease.isPersistent()) {
+            catalog.requireNotPersistent(registration.key());
+        }
+        registry.register(registration, origin, NamingCalls.afterChange(call, done));
+    }
+
+    /// Removes an instance. As in Nacos, the cluster need not match. Succeeds without effect for
+    /// one of the other kind, or of a connection.
+    void deregister(
+            NacosCall call,
+            NacosServiceName service,
+            NacosInstanceAddress address,
+            boolean isPersistent,
+            Runnable done) {
+        catalog.whenCurrent(
+                call,
+                service,
+                () -> {
+                    Optional<RegisteredInstance> exact = registry.instance(address.keyIn(service));
+                    List<InstanceKey> keys =
+                            (exact.isPresent() ? exact.stream() : catalog.instances(service))
+                                    .filter(
+                                            instance ->
+                                                    isUnconnected(instance, isPersistent)
+                                                            && instance.ip().equals(address.ip())
+                                                            && instance.port().number()
+                                                                    == address.port())
+                                    .map(RegisteredInstance::key)
+                                    .toList();
+                    ChangeOutcomeCombiner.forEach(
+                            keys, registry::cancel, NamingCalls.afterChange(call, done));
+                });
+    }
+
+    /// Returns the instance if its lease was renewed.
+    Optional<RegisteredInstance> renew(InstanceKey key, ClientOrigin origin) {
+        return registry.instance(key)
+                .filter(
+                        instance ->
+                                isUnconnected(instance, false)
+                                        && registry.renew(key, 0, origin) == RenewOutcome.RENEWED);
+    }
+
+    private static boolean isUnconnected(RegisteredInstance instance, boolean isPersistent) {
+        return instance.holder().equals(NacosInstanceMapper.UNCONNECTED_HOLDER)
+                && instance.lease().isPersistent() == isPersistent;
+    }
+}

@@ -1,0 +1,299 @@
+package io.mainstay.it.nacos;
+
+import static io.mainstay.it.nacos.NamingApi.IP;
+import static io.mainstay.it.nacos.NamingApi.await;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+
+import io.mainstay.client.ClientOptions;
+import io.mainstay.client.Instance;
+import io.mainstay.client.MainstayClient;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Stock naming clients against a node in another process.
+class NacosNamingClientsTest {
+
+    private static NodeProcess node;
+    private static NamingApi api;
+    private static int gatewayPort;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        gatewayPort = ReservedPorts.reserve();
+        node =
+                NodeProcess.start(
+                        home,
+                        "nacos.naming.grace-ms=0",
+                        "seata.registry.types=nacos",
+                        "gateway.port=" + gatewayPort);
+        api = new NamingApi(node.nacosAddress());
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static StockNacosClient connect() {
+        return StockNacosClient.naming(NacosClientVersion.V3, node.nacosAddress());
+    }
+
+    private static Object instance(StockNacosClient client, int port, Map<String, ?> properties) {
+        Map<String, Object> all = new HashMap<>(Map.of("ip", IP, "port", port));
+        all.putAll(properties);
+        return client.bean("api.naming.pojo.Instance", all);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscriberSeesItsNamespaceGroupSpellingAndCluster(NacosClientVersion version)
+            throws Exception {
+        try (var client =
+                StockNacosClient.naming(version, node.nacosAddress(), "namespace=ns" + version)) {
+            String other =
+                    "POST /v1/ns/instance ephemeral=false ip=" + IP + " namespaceId=ns" + version;
+            api.ok(other + " port=2 serviceName=shop@@Web clusterName=west");
+            api.ok(other + " port=3 serviceName=shop@@web clusterName=east");
+            api.ok(other + " port=4 serviceName=Web clusterName=east");
+            api.ok(other + "x port=5 serviceName=shop@@Web clusterName=east");
+            Map<String, Object> properties =
+                    Map.of(
+                            "clusterName",
+                            "east",
+                            "weight",
+                            250.125,
+                            "metadata",
+                            Map.of("版本", "\"1\" 😀"));
+            Object instance = instance(client, 1, properties);
+            client.call("registerInstance", "Web", "shop", instance);
+
+            NamingWatcher watcher =
+                    new NamingWatcher(client, "Web", "shop", new ArrayList<>(List.of("east")));
+            assertThat(watcher.awaitPorts(1).getFirst())
+                    .containsAllEntriesOf(properties)
+                    .containsEntry("serviceName", "shop@@Web");
+            assertThat(
+                            NamingWatcher.ports(
+                                    StockNacosClient.toMaps(
+                                            client.call("getAllInstances", "Web", "shop", false))))
+                    .containsExactly(1, 2);
+            assertThat(
+                            client.invoke(
+                                    client.call(
+                                            "getServicesOfServer", 1, Integer.MAX_VALUE, "shop"),
+                                    "getData"))
+                    .isEqualTo(List.of("Web", "web"));
+            assertThat(client.call("getServerStatus")).isEqualTo("UP");
+
+            client.call("deregisterInstance", "Web", "shop", instance);
+            watcher.awaitPorts();
+        }
+    }
+
+    @Test
+    void connectionOwnsOneSetPerServiceUntilItCloses() throws Exception {
+        try (var reader = connect()) {
+            NamingWatcher watcher;
+            try (var owner = connect()) {
+                owner.call("registerInstance", "batch", IP, 1);
+                watcher = new NamingWatcher(reader, "batch");
+                owner.call("registerInstance", "batch", IP, 2);
+                assertThat(api.ports("batch")).containsExactly(2);
+                List<Object> batch =
+                        List.of(instance(owner, 3, Map.of()), instance(owner, 4, Map.of()));
+                owner.call(
+                        "batchRegisterInstance", "batch", "DEFAULT_GROUP", new ArrayList<>(batch));
+                watcher.awaitPorts(3, 4);
+                owner.call(
+                        "batchDeregisterInstance", "batch", "DEFAULT_GROUP", batch.subList(0, 1));
+                watcher.awaitPorts(4);
+                assertThat(watcher.history()).noneMatch(List::isEmpty);
+            }
+            watcher.awaitPorts();
+        }
+    }
+
+    @Test
+    void instanceOfALiveConnectionSurvivesItsPredecessorAndAnEviction() throws Exception {
+        try (var old = connect();
+                var successor = connect()) {
+            old.call("registerInstance", "redeployed", IP, 1);
+            successor.call("registerInstance", "redeployed", IP, 1);
+            old.call("deregisterInstance", "redeployed", IP, 1);
+            assertThat(api.ports("redeployed")).containsExactly(1);
+
+            String id =
+                    URLEncoder.encode(
+                            api.hosts("redeployed").get(0).get("instanceId").asString(),
+                            StandardCharsets.UTF_8);
+            assertThat(TestHttp.call("DELETE", eurekaApp("REDEPLOYED/" + id), "").status())
+                    .isEqualTo(200);
+            await(
+                    "a new registration",
+                    () ->
+                            !((List<?>) successor.call("getAllInstances", "redeployed", false))
+                                    .isEmpty());
+        }
+    }
+
+    @Test
+    void operatorsChangesArePushedAndSurviveARegistration() throws Exception {
+        try (var client = connect()) {
+            client.call("registerInstance", "tuned", IP, 1);
+            NamingWatcher watcher = new NamingWatcher(client, "tuned");
+            String target = " /v1/ns/instance serviceName=tuned port=1 ip=" + IP;
+            api.ok("PUT" + target + " weight=500 metadata=lane=gray");
+            client.call(
+                    "registerInstance",
+                    "tuned",
+                    instance(client, 1, Map.of("healthy", false, "metadata", Map.of("v", "2"))));
+            watcher.awaitAll("metadata", Map.of("lane", "gray", "v", "2"));
+            assertThat(watcher.awaitPorts(1).getFirst())
+                    .containsEntry("weight", 500.0)
+                    .containsEntry("healthy", false);
+            api.ok("PUT /v1/ns/service serviceName=tuned protectThreshold=0.5");
+            watcher.awaitAll("healthy", true);
+            api.ok("PATCH" + target + " enabled=false");
+            watcher.awaitPorts();
+            api.ok("PATCH" + target + " enabled=true");
+            watcher.awaitAll("weight", 500.0);
+        }
+    }
+
+    @Test
+    void persistentInstanceOutlivesItsClientAndIsProbed() throws Exception {
+        int port = ReservedPorts.reserve();
+        Map<String, Object> persistent = Map.of("ip", "127.0.0.1", "ephemeral", false);
+        try (var owner = connect()) {
+            owner.call("registerInstance", "db", instance(owner, port, persistent));
+        }
+        try (var client = connect()) {
+            NamingWatcher watcher = new NamingWatcher(client, "db");
+            watcher.awaitAll("healthy", false);
+            try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+                watcher.awaitAll("healthy", true);
+            }
+            assertThat(
+                            api.call(
+                                            "POST /v1/ns/instance serviceName=db ip=127.0.0.1 port="
+                                                    + port)
+                                    .status())
+                    .isEqualTo(400);
+            client.call("deregisterInstance", "db", instance(client, port, persistent));
+            watcher.awaitPorts();
+        }
+    }
+
+    @Test
+    void httpInstanceExpiresWithoutHeartbeats() throws Exception {
+        String target = " serviceName=silent port=1 ip=" + IP;
+        api.ok(
+                "POST /v1/ns/instance"
+                        + target
+                        + " metadata=preserved.heart.beat.interval=100,preserved.heart.beat.timeout=200");
+        await("the eviction", () -> api.ports("silent").isEmpty());
+        assertThat(api.ok("PUT /v1/ns/instance/beat" + target)).contains("20404");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "port=65536",
+                "port=1 weight=NaN",
+                "port=1 clusterName=a,b",
+                "port=1 groupName=a@@b",
+                "port=1 metadata={'a':[]}",
+                "port=1 metadata=preserved.heart.beat.interval=0,preserved.heart.beat.timeout=0"
+            })
+    void invalidInstanceIsRejected(String parameters) throws Exception {
+        assertThat(
+                        api.call("POST /v1/ns/instance serviceName=bad ip=" + IP + " " + parameters)
+                                .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void allProtocolsShareTheRegistry() throws Exception {
+        HttpServer service =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(204, -1);
+                    exchange.close();
+                });
+        service.start();
+        int port = service.getAddress().getPort();
+        try (var client = connect();
+                var streaming =
+                        MainstayClient.connect(
+                                ClientOptions.builder()
+                                        .addresses(List.of("127.0.0.1:" + node.grpcPort()))
+                                        .build())) {
+            client.call("registerInstance", "orders", "127.0.0.1", port);
+            assertThat(TestHttp.get(eurekaApp("ORDERS")).body())
+                    .contains("\"vipAddress\":\"orders\"", "\"$\":" + port);
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/registry/services/ORDERS").body())
+                    .contains("#" + port + "#");
+            var orders = streaming.subscribe("orders");
+            await(
+                    "a push",
+                    () ->
+                            orders.view().instances().stream()
+                                    .anyMatch(instance -> instance.port() == port));
+            TestHttp.call(
+                    "PUT",
+                    node.httpUrl() + "/api/v1/gateway/routes/orders",
+                    "{\"uri\":\"lb://orders\",\"predicates\":[\"Path=/**\"]}");
+            await(
+                    "a proxied call",
+                    () -> TestHttp.get("http://127.0.0.1:" + gatewayPort + "/").status() == 204);
+
+            NamingWatcher watcher = new NamingWatcher(client, "Stock");
+            streaming.register(Instance.of("stock", "s", IP, 1).weight(50).build());
+            watcher.awaitAll("weight", 0.5);
+            TestHttp.call(
+                    "POST",
+                    eurekaApp("STOCK"),
+                    """
+    {"instance": {"instanceId": "e", "app": "STOCK", "hostName": "e.test", "ipAddr": "192.0.2.2",
+     "status": "STARTING", "port": {"$": 2, "@enabled": true}, "dataCenterInfo": {"name": "MyOwn"}}}""");
+            watcher.awaitPorts(1, 2);
+            assertThat(api.ports("stock healthyOnly=true")).containsExactly(1);
+            assertThat(api.ok("GET /v1/ns/service/list"))
+                    .contains("\"stock\"")
+                    .doesNotContain("seata");
+            new NamingWatcher(client, "seata-server", "SEATA_GROUP", List.of("default"))
+                    .awaitPorts(node.seataPort());
+        } finally {
+            service.stop(0);
+        }
+    }
+
+    private static String eurekaApp(String path) {
+        return node.eurekaUrl().replaceAll("/$", "") + "/apps/" + path;
+    }
+}
