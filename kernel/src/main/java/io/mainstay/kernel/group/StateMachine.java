@@ -132,13 +132,6 @@ public interface StateMachine<C, R> {
     /// once per snapshot, some time after it.
     default void onSnapshotDurable() {}
 
-    /// Whether a snapshot has a section for this state machine. Releases without it cannot read one.
-    ///
-    /// @param formatLevel as this node's replica of `meta` knows it, which may lag behind this group
-    default boolean isInSnapshot(int formatLevel) {
-        return id().since() <= formatLevel;
-    }
-
     /// Returns the highest snapshot version that this state machine can read.
     int snapshotVersion();
 

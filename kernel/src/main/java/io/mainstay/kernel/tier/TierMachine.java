@@ -114,12 +114,6 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
     @Override
     public void publish(long appliedOffset) {}
 
-    /// Any state proves that the cluster has the format level, even if this node does not know it yet.
-    @Override
-    public boolean isInSnapshot(int formatLevel) {
-        return !owners.isEmpty() || !garbage.isEmpty() || !reserved.isEmpty();
-    }
-
     @Override
     protected void write(FieldWriter out, Runnable endOfItem) {
         out.text(reserved).number(owners.size());

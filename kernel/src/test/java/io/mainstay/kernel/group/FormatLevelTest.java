@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -91,6 +92,23 @@ class FormatLevelTest {
         assertThat(known.toByteArray()).isEqualTo(before.toByteArray());
         assertThat(all.size()).isGreaterThan(known.size());
         machines.restore(StoredInput.of(ByteBuffer.wrap(known.toByteArray())));
+    }
+
+    @Test
+    void snapshotKeepsUsedStateMachinesWhileTheKnownLevelLags() {
+        StateMachineSet machines = new StateMachineSet(List.of(new NewestLevelMachine()));
+        machines.limitFormatLevel(() -> FormatLevel.FIRST);
+        Proposal command = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
+        command.add(MachineId.JOBS, 1, ByteBuffer.allocate(8).putLong(0, 7));
+        machines.apply(0, 0, command.toEntry(0), new ArrayList<>(), new ArrayList<>());
+        List<Long> applied = machines.digests();
+        for (int restart = 0; restart < 2; restart++) {
+            ByteBuffer snapshot = ByteBuffer.allocate(1 << 10);
+            machines.snapshot(snapshot::put);
+            machines.clear();
+            machines.restore(StoredInput.of(snapshot.flip()));
+            assertThat(machines.digests()).isEqualTo(applied);
+        }
     }
 
     private static byte[] bytes(ByteBuffer piece) {

@@ -104,12 +104,4 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     public long digest() {
         return machine.digest();
     }
-
-    @Override
-    public boolean isInSnapshot(int formatLevel) {
-        // A subclass may have another id.
-        return id() == machine.id()
-                ? machine.isInSnapshot(formatLevel)
-                : StateMachine.super.isInSnapshot(formatLevel);
-    }
 }

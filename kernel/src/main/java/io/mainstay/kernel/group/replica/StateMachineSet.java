@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class StateMachineSet {
     /// The snapshot of the state before the first entry. A rebuild that finds no snapshot starts
     /// from it.
     private final ByteBuffer initialState;
+
+    /// The numbers of the state machines that have received a command or a snapshot's section.
+    private final BitSet used = new BitSet();
 
     /// Whether commands and sections of other state machines are skipped.
     private final boolean ignoreOthers;
@@ -96,6 +100,7 @@ public final class StateMachineSet {
                         number);
                 continue;
             }
+            used.set(number);
             long commandAddress = address + entry.position() - length - start;
             retainsPayload |=
                     apply(
@@ -111,13 +116,16 @@ public final class StateMachineSet {
         return retainsPayload;
     }
 
-    /// Returns the state machine that a command at that offset addresses.
+    /// Returns the state machine that a command at that offset addresses, for applying it.
     public StateMachine<?, ?> machine(int number, long offset) {
-        return Check.present(
-                byNumber.get(number),
-                "the entry at offset %d has a command for unknown state machine %d",
-                offset,
-                number);
+        StateMachine<?, ?> machine =
+                Check.present(
+                        byNumber.get(number),
+                        "the entry at offset %d has a command for unknown state machine %d",
+                        offset,
+                        number);
+        used.set(number);
+        return machine;
     }
 
     /// Whether all commands of an entry are [cheap][StateMachine#isCheapToApply].
@@ -225,16 +233,23 @@ public final class StateMachineSet {
                         writeSection(machine, machine.writtenVersion(), machine::snapshot, sink));
     }
 
-    /// Limits snapshots to the state machines that exist at the given format level.
+    /// Omits unused state machines above the given format level from snapshots.
     public void limitFormatLevel(IntSupplier supported) {
         level = supported;
     }
 
-    /// Returns the state machines that all nodes support; the others have no state yet.
+    /// Returns the state machines that get a section in a snapshot.
+    ///
+    /// The level alone cannot decide this: it is too low while this node's replica of `meta` lags,
+    /// and too high during a start. So a used state machine always has a section, and an unused one
+    /// has none if release 0.2.0 does not know it.
     private List<StateMachine<?, ?>> enabledMachines() {
-        int supported = level.getAsInt();
+        int supported = Math.min(level.getAsInt(), FormatLevel.TOOLS);
         return byNumber.values().stream()
-                .filter(machine -> machine.isInSnapshot(supported))
+                .filter(
+                        machine ->
+                                used.get(machine.id().number())
+                                        || machine.id().since() <= supported)
                 .toList();
     }
 
@@ -319,7 +334,10 @@ public final class StateMachineSet {
     /// its initial state.
     public void restore(StoredInput snapshot) {
         TreeMap<Integer, Section> sections = sections(StoredInput.of(initialState));
-        sections.putAll(sections(snapshot));
+        TreeMap<Integer, Section> stored = sections(snapshot);
+        sections.putAll(stored);
+        used.clear();
+        byNumber.keySet().stream().filter(stored::containsKey).forEach(used::set);
         sections.forEach(
                 (number, section) -> {
                     StateMachine<?, ?> machine = byNumber.get(number);
@@ -336,7 +354,7 @@ public final class StateMachineSet {
 
     /// Resets every state machine to its initial state, which frees its memory and its files.
     public void clear() {
-        restore(StoredInput.of(initialState));
+        restore(StoredInput.of(ByteBuffer.allocate(0)));
     }
 
     /// Checks a section's version. Each state machine has its own versions, which only increase.
