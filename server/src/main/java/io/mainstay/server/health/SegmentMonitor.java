@@ -59,5 +59,10 @@ public final class SegmentMonitor {
                 "The journal cannot shrink",
                 "Free disk space, or delete the messages that the error names as corrupt.",
                 () -> stats.get().sealingErrors());
+        checks.addNodeCheck(
+                "segment-cleanup-failed",
+                "The disk space of deleted messages cannot be freed",
+                "Free disk space, and check the disk and the permissions of the data directory.",
+                () -> stats.get().cleaningErrors());
     }
 }

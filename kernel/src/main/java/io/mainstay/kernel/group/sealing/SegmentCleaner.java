@@ -97,6 +97,11 @@ final class SegmentCleaner {
         return (double) garbageBytes / Math.max(1, store.manifest().bytes());
     }
 
+    /// Returns why segments cannot be searched or deleted, or null. Any thread.
+    @Nullable String checkError() {
+        return store.segments().isEmpty() ? null : checkBackoff.persistentError();
+    }
+
     /// Starts the check or a repair if one is due, else returns null.
     @Nullable CompletableFuture<?> startIfDue() {
 

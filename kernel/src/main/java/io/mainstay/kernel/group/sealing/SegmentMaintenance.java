@@ -129,13 +129,13 @@ public final class SegmentMaintenance {
     }
 
     private @Nullable CompletableFuture<?> startCleaning() {
-        List<SegmentCleaner> cleaners = replicas.values().stream().map(Replica::cleaner).toList();
+        List<SegmentCleaner> cleaners = cleaners().toList();
         for (int i = 0; i <= cleaners.size(); i++) {
             cleaningRound = (cleaningRound + 1) % (cleaners.size() + 1);
             CompletableFuture<?> job =
                     cleaningRound < cleaners.size()
                             ? cleaners.get(cleaningRound).startIfDue()
-                            : startCompaction(cleaners);
+                            : startCompaction();
             if (job != null) {
                 return job;
             }
@@ -143,20 +143,24 @@ public final class SegmentMaintenance {
         return null;
     }
 
-    private @Nullable CompletableFuture<?> startCompaction(List<SegmentCleaner> cleaners) {
-        long allowed =
-                steps.journal.isFull() ? 0 : bytes() / GARBAGE_DIVISOR + steps.policy.tailBytes();
-        if (garbageBytes() <= allowed) {
-            return null;
-        }
-        return cleaners.stream()
-                .filter(
-                        cleaner ->
-                                cleaner.garbageShare() * GARBAGE_DIVISOR > 1
-                                        && cleaner.backoff.isDue())
+    private @Nullable CompletableFuture<?> startCompaction() {
+        return cleanersToCompact()
+                .filter(cleaner -> cleaner.backoff.isDue())
                 .max(Comparator.comparingDouble(SegmentCleaner::garbageShare))
                 .map(SegmentCleaner::compact)
                 .orElse(null);
+    }
+
+    private Stream<SegmentCleaner> cleaners() {
+        return replicas.values().stream().map(Replica::cleaner);
+    }
+
+    private Stream<SegmentCleaner> cleanersToCompact() {
+        long allowed =
+                steps.journal.isFull() ? 0 : bytes() / GARBAGE_DIVISOR + steps.policy.tailBytes();
+        return garbageBytes() <= allowed
+                ? Stream.empty()
+                : cleaners().filter(cleaner -> cleaner.garbageShare() * GARBAGE_DIVISOR > 1);
     }
 
     /// Whether a replica is still sealing its own payloads, which it then need not fetch.
@@ -194,7 +198,15 @@ public final class SegmentMaintenance {
                 stores.all().stream()
                         .flatMap(store -> store.corruptSegments().values().stream())
                         .toList(),
-                Stream.concat(Stream.ofNullable(conversion.error()), sealingErrors()).toList());
+                Stream.concat(Stream.ofNullable(conversion.error()), sealingErrors()).toList(),
+                cleaningErrors().toList());
+    }
+
+    private Stream<String> cleaningErrors() {
+        return Stream.concat(
+                cleaners().flatMap(cleaner -> Stream.ofNullable(cleaner.checkError())),
+                cleanersToCompact()
+                        .flatMap(cleaner -> Stream.ofNullable(cleaner.backoff.persistentError())));
     }
 
     private Stream<String> sealingErrors() {

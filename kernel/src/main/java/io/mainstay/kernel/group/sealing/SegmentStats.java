@@ -9,6 +9,7 @@ import java.util.List;
 /// @param rewrittenBytes total payload bytes copied by compaction and repair
 /// @param corrupt the error of each corrupt segment that is not repaired yet
 /// @param sealingErrors the error of each replica that cannot seal, and so retains the journal
+/// @param cleaningErrors the errors of replicas that cannot delete or compact their segments
 public record SegmentStats(
         int files,
         long bytes,
@@ -18,4 +19,5 @@ public record SegmentStats(
         long scrubbedBytes,
         long repairs,
         List<String> corrupt,
-        List<String> sealingErrors) {}
+        List<String> sealingErrors,
+        List<String> cleaningErrors) {}

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 ///    replica and forever, so it does not matter where a payload is read, or if it exists twice.
 /// 2. Every live payload below [#sealedEnd] is in a segment of the durable manifest.
 /// 3. Replacing the manifest is the only change. A file is durable before a manifest lists it, and
-///    is deleted only after a manifest without it is durable.
+///    is deleted only after a manifest without it is durable, except in [#prepareManifest].
 /// 4. A payload that cannot be read is reported as corrupt, never as absent.
 ///
 /// Thread-safe. Reads and changes may block; reads never wait for a change.
@@ -284,13 +284,32 @@ public final class SegmentStore {
         outputs.forEach(
                 output -> next.add(output.writer().describe(++lastNumber, output.storageClass())));
         SegmentManifest changed = new SegmentManifest(sealedEnd, next);
-        directory.prepareManifest(changed);
+        prepareManifest(changed, outputs.isEmpty() ? removed : Set.of());
         for (int i = 0; i < outputs.size(); i++) {
             directory.disk().rename(outputs.get(i).name(), directory.file(next.get(kept + i)));
         }
         directory.sync();
         directory.installManifest();
         manifest = changed;
+    }
+
+    /// If the disk has no room even for the manifest, deletes the segments without live payloads
+    /// first. After a crash in between they count as corrupt, and their repair unlists them.
+    private void prepareManifest(SegmentManifest changed, Set<SealedSegment> empty)
+            throws IOException {
+        try {
+            directory.prepareManifest(changed);
+        } catch (IOException e) {
+            if (empty.isEmpty() || directory.disk().usableBytes() >= changed.encode().remaining()) {
+                throw e;
+            }
+            for (SealedSegment segment : segments().stream().filter(empty::contains).toList()) {
+                directory.disk().delete(directory.file(segment));
+                node.cache.evict(this, segment);
+            }
+            directory.sync();
+            directory.prepareManifest(changed);
+        }
     }
 
     /// Writes an empty manifest first, so that segments without one always mean that it was lost.

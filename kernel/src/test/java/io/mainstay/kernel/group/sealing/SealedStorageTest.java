@@ -133,6 +133,56 @@ class SealedStorageTest {
     }
 
     @Test
+    void retentionFreesSegmentsWithoutAnyFreeSpace() throws IOException {
+        put(GROUP, QUEUE, 0, 100);
+        fill(100);
+        IntStream.range(0, 100).forEach(i -> remove(GROUP, WEEKLY, i));
+        node.settle();
+        assertThat(stats().files()).isGreaterThan(3);
+        disk.setUsedByOthers(disk.usableBytes());
+        node.advance(Duration.ofSeconds(10));
+        assertThat(stats().files()).isOne();
+        node.powerCut(1);
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void failingDeletionIsReportedAndFinishesAfterAPowerCut() throws IOException {
+        put(GROUP, QUEUE, 0, 100);
+        fill(100);
+        IntStream.range(0, 100).forEach(i -> remove(GROUP, WEEKLY, i));
+        node.settle();
+        // Another process takes all space that is freed, so the manifest lists deleted files.
+        disk.setUsedByOthers(disk.totalBytes());
+        node.advance(Duration.ofSeconds(20));
+        assertThat(stats().cleaningErrors()).anyMatch(error -> error.contains("No space left"));
+
+        disk.setUsedByOthers(0);
+        node.powerCut(1);
+        assertThat(unreadable()).isZero();
+        node.advance(Duration.ofSeconds(30));
+        assertThat(stats().files()).isOne();
+        assertThat(stats().corrupt()).isEmpty();
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void failingCompactionIsReportedUntilItSucceedsOrIsNotNeeded() {
+        fill(100);
+        IntStream.range(0, 50).forEach(i -> remove(GROUP, WEEKLY, 2 * i));
+        node.settle();
+        disk.setUsedByOthers(disk.totalBytes());
+        node.journal.checkFreeSpace();
+        node.advance(Duration.ofSeconds(20));
+        assertThat(stats().cleaningErrors()).hasSize(1);
+
+        disk.setUsedByOthers(0);
+        node.advance(Duration.ofSeconds(30));
+        assertThat(stats().cleaningErrors()).isEmpty();
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
     void segmentsAreDeletedOnlyAfterTheReleaseIsSynced() {
         fill(100);
         int files = stats().files();
