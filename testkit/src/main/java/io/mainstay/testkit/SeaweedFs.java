@@ -22,6 +22,7 @@ public final class SeaweedFs implements AutoCloseable {
     private static final String BUCKET = "mainstay";
 
     private final Map<String, Integer> ports = new TreeMap<>();
+    private final int httpsPort = ReservedPorts.reserve();
     private final Process process;
 
     /// The socket files that the server leaves behind.
@@ -40,7 +41,9 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     /// Starts the server, and waits until it accepts objects.
-    public SeaweedFs(Path home) throws IOException {
+    ///
+    /// @param certificate for the [#httpsPort]
+    public SeaweedFs(Path home, TestCertificate certificate) throws IOException {
         Files.createDirectories(home);
         Files.writeString(
                 home.resolve("s3.json"),
@@ -72,6 +75,9 @@ public final class SeaweedFs implements AutoCloseable {
                                 "-s3.config=s3.json",
                                 "-s3.ip.bind=127.0.0.1",
                                 "-s3.localSocket=s3.sock",
+                                "-s3.port.https=" + httpsPort,
+                                "-s3.cert.file=" + certificate.certificate(),
+                                "-s3.key.file=" + certificate.key(),
                                 "-s3.port.iceberg=0"));
         for (String service : List.of("master", "volume", "filer", "s3")) {
             ports.put(service, ReservedPorts.reserve());
@@ -116,6 +122,10 @@ public final class SeaweedFs implements AutoCloseable {
 
     private String url(String service) {
         return "http://127.0.0.1:" + ports.get(service);
+    }
+
+    public int httpsPort() {
+        return httpsPort;
     }
 
     public int port() {

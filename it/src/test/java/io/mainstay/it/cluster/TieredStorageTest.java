@@ -16,7 +16,10 @@ import io.mainstay.server.objectstore.ObjectStoreSettings;
 import io.mainstay.server.objectstore.S3ObjectStore;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.SeaweedFs;
+import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
@@ -43,6 +46,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
+import javax.net.ssl.SSLHandshakeException;
+
 /// Runs stock Kafka and AMQP clients on nodes that reach a real S3 server through a faulty proxy.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TieredStorageTest {
@@ -51,13 +56,15 @@ class TieredStorageTest {
 
     @TempDir Path directory;
     private static SeaweedFs server;
+    private static TestCertificate certificate;
     private FaultProxy proxy;
     private S3ObjectStore bucket;
 
     @BeforeAll
-    static void startStore(@TempDir Path home) throws IOException {
+    static void startStore(@TempDir Path home) throws Exception {
         assumeTrue(SeaweedFs.program().isPresent(), "SeaweedFS (weed) is not installed");
-        server = new SeaweedFs(home);
+        certificate = TestCertificate.create(home.resolve("tls"), "EC");
+        server = new SeaweedFs(home, certificate);
     }
 
     @AfterAll
@@ -357,12 +364,41 @@ class TieredStorageTest {
     }
 
     @Test
+    void httpsWorksOnlyWithATrustedCertificate() throws Exception {
+        String endpoint = "object-store.endpoint=https://127.0.0.1:" + server.httpsPort();
+        List<String> trust =
+                List.of(
+                        "-Djavax.net.ssl.trustStore=" + certificate.trustStore(),
+                        "-Djavax.net.ssl.trustStorePassword=" + TestCertificate.PASSWORD);
+        try (NodeProcess node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(),
+                        trust,
+                        directory.resolve("n"),
+                        settings(endpoint, "object-store.timeout-ms=60000"))) {
+            TieredData.write(node);
+            awaitEvicted(List.of(node));
+            TieredData.readTopic(node);
+            TieredData.consume(node, "cold-queue");
+            assertThat(metric(List.of(node), "tier_downloaded")).isPositive();
+            TieredData.deleteTopicAndStream(node);
+            Conditions.await("remote deletion", TIMEOUT, () -> keys("/segments/").isEmpty());
+        }
+        try (S3ObjectStore untrusting = client(endpoint, "object-store.timeout-ms=60000")) {
+            assertThatThrownBy(() -> untrusting.list(""))
+                    .hasMessageContaining(SSLHandshakeException.class.getName());
+        }
+    }
+
+    @Test
     void theClientPagesListsAndReportsErrors() throws Exception {
         for (int i = 0; i < 1_010; i++) {
             bucket.put("é/" + i, new byte[] {1, 2, 3});
         }
         assertThat(bucket.list("é/")).hasSize(1_010).doesNotHaveDuplicates();
         assertThat(bucket.get("é/7", 1, 2)).containsExactly(2, 3);
+        // AWS's continuation tokens have these characters, which the signature must survive.
+        assertThat(bucket.list("a+b/c==")).isEmpty();
         bucket.delete("absent");
         assertThatThrownBy(() -> bucket.get("absent", 0, 1))
                 .isInstanceOf(ObjectStore.MissingObjectException.class);
