@@ -100,7 +100,7 @@ public final class SegmentFormats {
 
     private static Response decodeResponse(ByteBuffer bytes) throws IOException {
         SegmentStore store = new SegmentStores(new SimDisk(1 << 20), _ -> {}).open(1);
-        new SegmentTransfer.Receiver(store, SegmentPolicy.of(RaftGroupsConfig.DEFAULT))
+        new SegmentTransfer.Receiver(store, SegmentPolicy.of(RaftGroupsConfig.DEFAULT), () -> {})
                 .onResponse(0, bytes, 0);
         SealedSegment segment = store.segments().getFirst();
         return new Response(

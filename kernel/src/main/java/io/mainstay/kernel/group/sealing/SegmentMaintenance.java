@@ -174,7 +174,7 @@ public final class SegmentMaintenance {
     }
 
     public SegmentTransfer.Receiver newReceiver(SegmentStore store) {
-        return new SegmentTransfer.Receiver(store, steps.policy);
+        return new SegmentTransfer.Receiver(store, steps.policy, steps.journal::checkFreeSpace);
     }
 
     /// Returns the size of all sealed segments.

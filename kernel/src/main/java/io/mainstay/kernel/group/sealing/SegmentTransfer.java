@@ -74,15 +74,18 @@ public final class SegmentTransfer {
     public static final class Receiver {
         private final SegmentStore store;
         private final SegmentPolicy policy;
+        private final Runnable onWritten;
         private @Nullable SegmentBatch batch;
         private long batchStart;
 
         /// The end of the batch's range, or -1 without a batch.
         private volatile long batchEnd = -1;
 
-        public Receiver(SegmentStore store, SegmentPolicy policy) {
+        /// @param onWritten checks the free disk space, which an idle journal does not
+        public Receiver(SegmentStore store, SegmentPolicy policy, Runnable onWritten) {
             this.store = store;
             this.policy = policy;
+            this.onWritten = onWritten;
         }
 
         /// Returns the address to request next. Never blocks.
@@ -123,6 +126,7 @@ public final class SegmentTransfer {
                 abort();
                 throw new IOException("cannot store the received payloads: " + e, e);
             }
+            onWritten.run();
             if (batchEnd >= length || policy.isFull(current.bytes(), current.count())) {
                 commit();
             }

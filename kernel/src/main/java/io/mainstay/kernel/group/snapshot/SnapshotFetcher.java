@@ -283,12 +283,7 @@ public final class SnapshotFetcher {
                     }
                     adaptSpan(from, to, response.getLong(response.position()));
                     receivedBytes += response.remaining() - Long.BYTES;
-                    runOffDriver(
-                            () -> {
-                                receiver.onResponse(from, response, to);
-                                group.journal().checkFreeSpace();
-                            },
-                            () -> {});
+                    runOffDriver(() -> receiver.onResponse(from, response, to), () -> {});
                 });
     }
 

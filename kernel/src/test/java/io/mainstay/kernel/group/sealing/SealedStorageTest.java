@@ -304,6 +304,18 @@ class SealedStorageTest {
         assertThat(disk.usableBytes()).isGreaterThanOrEqualTo(SEGMENT_BYTES);
     }
 
+    @Test
+    void transferToAnIdleNodeNoticesAFullDisk() throws IOException {
+        disk.setUsedByOthers(disk.usableBytes() - (5 << 18));
+        int bytes = 1 << 19;
+        ByteBuffer response =
+                ByteBuffer.allocate(28 + bytes).putLong(bytes).putLong(0).putLong(0).putInt(bytes);
+        SegmentMaintenance segments = node.groups.segments();
+        assertThat(node.journal.isFull()).isFalse();
+        segments.newReceiver(segments.stores().open(GROUP)).onResponse(0, response.clear(), bytes);
+        assertThat(node.journal.isFull()).isTrue();
+    }
+
     /// A job that began before a rebuild commits its segment, but cannot notify the new replica.
     @Test
     void journalIsReleasedIfAnEarlierJobHasSealedItsPayloads() throws IOException {
