@@ -8,6 +8,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.nacos.bridge.NacosBridge;
+import io.mainstay.head.nacos.config.NacosConfigRoutes;
 import io.mainstay.head.nacos.naming.NacosNaming;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.transport.NacosServer;
@@ -81,7 +82,10 @@ public final class NacosHeadFactory implements HeadFactory {
         try {
             parts.add(NacosNaming.start(context, routes));
             NacosBridge.start(context).ifPresent(parts::add);
+            NacosConfigRoutes.addTo(routes, context);
+            ServerStateRoutes.addTo(routes, context);
             NacosServer server = NacosServer.start(context, PORT, routes);
+            parts.add(new PartitionMonitor(context, server));
             return new NacosHead(server, parts);
         } catch (IOException | RuntimeException failed) {
             NacosHead.closeAll(parts);

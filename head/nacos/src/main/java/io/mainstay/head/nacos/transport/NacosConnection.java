@@ -176,6 +176,13 @@ public final class NacosConnection {
         }
     }
 
+    /// Drops the pending push of a subscription that has ended.
+    public void cancelPush(Object key) {
+        if (stream != null) {
+            stream.pushes.cancel(key);
+        }
+    }
+
     /// Asks the client to connect to its next server, after which it closes this connection.
     void reset() {
         if (stream != null && isSetUp) {

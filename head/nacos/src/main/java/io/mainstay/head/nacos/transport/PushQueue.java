@@ -44,6 +44,12 @@ final class PushQueue {
         sendWaiting();
     }
 
+    void cancel(Object key) {
+        waiting.remove(key);
+        unacked.remove(key);
+        sendWaiting();
+    }
+
     void onAck(String requestId) {
         unacked.values().removeIf(push -> push.requestId().equals(requestId));
         sendWaiting();

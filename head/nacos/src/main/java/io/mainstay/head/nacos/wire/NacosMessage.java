@@ -1,5 +1,7 @@
 package io.mainstay.head.nacos.wire;
 
+import tools.jackson.core.JsonGenerator;
+
 import java.util.concurrent.atomic.AtomicLong;
 
 /// An encoded gRPC message. Immutable, so that one encoding serves any number of connections.
@@ -20,11 +22,16 @@ public final class NacosMessage {
                 type,
                 "",
                 out -> {
-                    out.writeNumberProperty("resultCode", 200);
-                    out.writeNumberProperty("errorCode", 0);
-                    out.writeBooleanProperty("success", true);
+                    writeSuccess(out);
                     fields.write(out);
                 });
+    }
+
+    /// Writes the status fields of a successful response.
+    public static void writeSuccess(JsonGenerator out) {
+        out.writeNumberProperty("resultCode", 200);
+        out.writeNumberProperty("errorCode", 0);
+        out.writeBooleanProperty("success", true);
     }
 
     public static NacosMessage error(String type, int errorCode, String message) {

@@ -1,0 +1,255 @@
+package io.mainstay.head.nacos.config;
+
+import io.mainstay.configuration.api.Document;
+import io.mainstay.configuration.api.DocumentAuthor;
+import io.mainstay.configuration.api.DocumentClient;
+import io.mainstay.configuration.api.DocumentContent;
+import io.mainstay.configuration.api.DocumentDraft;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.DocumentMetadata;
+import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.Documents;
+import io.mainstay.configuration.api.GrayRule;
+import io.mainstay.configuration.api.Precondition;
+import io.mainstay.head.nacos.transport.NacosCall;
+import io.mainstay.head.nacos.transport.NacosHttpCall;
+import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.head.nacos.wire.NacosFields;
+import io.vertx.core.Vertx;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The reads and writes that all API versions share. A callback runs on the call's event loop, and a failure
+/// ends the call instead. Thread-safe.
+final class ConfigOperations {
+    static final String NOT_FOUND = "config data not exist";
+
+    private static final Set<String> TYPES =
+            Set.of("properties", "xml", "json", "text", "html", "yaml", "toml");
+    private static final List<String> UNSUPPORTED_ATTRIBUTES =
+            List.of("use", "effect", "schema", "grayName", "grayRuleExp");
+    private static final int MAX_PENDING_SCANS = 8;
+
+    private final Documents documents;
+    private final Vertx vertx;
+    private final Semaphore scans = new Semaphore(MAX_PENDING_SCANS);
+
+    ConfigOperations(Documents documents, Vertx vertx) {
+        this.documents = documents;
+        this.vertx = vertx;
+    }
+
+    Documents documents() {
+        return documents;
+    }
+
+    /// Returns the valid key that the call names, if its user may read it.
+    DocumentKey readableKey(NacosCall call) {
+        return authorizeRead(call, validKey(call));
+    }
+
+    DocumentKey writableKey(NacosCall call) {
+        return authorizeWrite(call, validKey(call));
+    }
+
+    DocumentKey authorizeRead(NacosCall call, DocumentKey key) {
+        call.require(documents.permissions().authorizeRead(call.principal(), key), key.namespace());
+        return key;
+    }
+
+    DocumentKey authorizeWrite(NacosCall call, DocumentKey key) {
+        call.require(
+                documents.permissions().authorizeWrite(call.principal(), key), key.namespace());
+        return key;
+    }
+
+    private static DocumentKey validKey(NacosCall call) {
+        DocumentKey key = ConfigName.of(call.fields()).key(call);
+        String error = key.validate();
+        if (error != null) {
+            throw NacosException.invalid(error);
+        }
+        return key;
+    }
+
+    /// Finds the version for a client, or `null`. A request with a `tag` gets only a gray version.
+    void query(NacosCall call, DocumentClient client, Consumer<@Nullable Document> found) {
+        DocumentKey key = readableKey(call);
+        String tag = call.fields().string("tag");
+        read(
+                call,
+                reader -> {
+                    Document version =
+                            reader.resolve(
+                                    key,
+                                    tag.isEmpty()
+                                            ? client
+                                            : ConfigClients.tagged(client.address(), "", tag));
+                    if (version != null && (tag.isEmpty() || version.gray() != null)) {
+                        found.accept(version);
+                    } else {
+                        requireCurrent(reader);
+                        found.accept(null);
+                    }
+                });
+    }
+
+    /// Provides a view that has every acknowledged write.
+    void readCurrent(NacosCall call, Consumer<DocumentReader> ready) {
+        read(
+                call,
+                reader -> {
+                    requireCurrent(reader);
+                    ready.accept(reader);
+                });
+    }
+
+    private void read(NacosCall call, Consumer<DocumentReader> ready) {
+        documents.read(call, ready, message -> call.fail(NacosException.unavailable(message)));
+    }
+
+    private static void requireCurrent(DocumentReader reader) {
+        if (!reader.isCurrent()) {
+            throw NacosException.unavailable(
+                    "This node cannot reach a majority of the cluster; try another node");
+        }
+    }
+
+    /// Like [#readCurrent], for work that is too long for an event loop.
+    <T> void scan(NacosHttpCall call, Function<DocumentReader, T> work, Consumer<T> done) {
+        readCurrent(
+                call,
+                reader -> {
+                    if (!scans.tryAcquire()) {
+                        throw NacosException.unavailable(
+                                "Too many pending searches, imports and exports; retry later");
+                    }
+                    vertx.executeBlocking(() -> work.apply(reader))
+                            .onComplete(
+                                    result -> {
+                                        scans.release();
+                                        call.execute(
+                                                () -> {
+                                                    if (result.failed()) {
+                                                        throw result.cause()
+                                                                        instanceof
+                                                                        NacosException rejected
+                                                                ? rejected
+                                                                : new IllegalStateException(
+                                                                        result.cause());
+                                                    }
+                                                    done.accept(result.result());
+                                                });
+                                    });
+                });
+    }
+
+    /// @param attributes the fields other than the name and the content
+    void publish(
+            NacosCall call, NacosFields attributes, String betaIps, String casMd5, Runnable done) {
+        DocumentKey key = writableKey(call);
+        String text = call.fields().required("content");
+        DocumentContent content = DocumentContent.of(text);
+        if (!content.text().equals(text)) {
+            throw NacosException.invalid("Invalid 'content': it has an unpaired surrogate");
+        }
+        DocumentDraft draft =
+                DocumentDraft.of(key, content, metadata(attributes))
+                        .inheritingMetadata()
+                        .withGray(grayRule(betaIps, attributes.string("tag")))
+                        .withPrecondition(
+                                casMd5.isBlank()
+                                        ? Precondition.NONE
+                                        : new Precondition.Md5OrAbsent(casMd5));
+        documents.publish(draft, author(call, attributes), whenDone(call, _ -> done.run()));
+    }
+
+    private static DocumentMetadata metadata(NacosFields attributes) {
+        for (String name : UNSUPPORTED_ATTRIBUTES) {
+            if (!attributes.string(name).isEmpty()) {
+                throw NacosException.invalid("Unsupported parameter '" + name + "'");
+            }
+        }
+        String type = attributes.string("type");
+        return new DocumentMetadata(
+                TYPES.contains(type) ? type : "text",
+                attributes.string("desc"),
+                attributes.string("appName"),
+                attributes.string("config_tags", attributes.string("configTags")),
+                attributes.string("encryptedDataKey"));
+    }
+
+    private static @Nullable GrayRule grayRule(String betaIps, String tag) {
+        if (!betaIps.isBlank()) {
+            return GrayRule.beta(NacosFields.splitAtCommas("betaIps", betaIps));
+        }
+        return tag.isBlank() ? null : GrayRule.tag(tag);
+    }
+
+    /// Removes the document, or only the gray version of the call's `tag`.
+    void remove(NacosCall call, Runnable done) {
+        String tag = call.fields().string("tag");
+        if (tag.isBlank()) {
+            documents.remove(
+                    writableKey(call),
+                    Precondition.NONE,
+                    author(call, call.fields()),
+                    whenDone(call, _ -> done.run()));
+        } else {
+            endGray(call, GrayRule.tag(tag).name(), done);
+        }
+    }
+
+    void endGray(NacosCall call, String name, Runnable done) {
+        documents.endGray(
+                writableKey(call),
+                name,
+                author(call, call.fields()),
+                whenDone(call, _ -> done.run()));
+    }
+
+    /// A client can name the author only on a node without users.
+    static DocumentAuthor author(NacosCall call, NacosFields attributes) {
+        String user = call.principal().name();
+        return new DocumentAuthor(
+                user.isEmpty() ? attributes.string("src_user", attributes.string("srcUser")) : user,
+                call.remoteIp());
+    }
+
+    static Consumer<DocumentOutcome> whenDone(NacosCall call, Consumer<DocumentOutcome.Done> next) {
+        return outcome ->
+                call.execute(
+                        () -> {
+                            switch (outcome) {
+                                case DocumentOutcome.Done done -> next.accept(done);
+                                case DocumentOutcome.Rejected rejected ->
+                                        call.fail(
+                                                new NacosException(
+                                                        kindOf(rejected.reason()),
+                                                        rejected.message()));
+                                case DocumentOutcome.Unknown unknown ->
+                                        call.fail(
+                                                NacosException.unavailable(
+                                                        "The write may or may not be applied: "
+                                                                + unknown.message()));
+                            }
+                        });
+    }
+
+    private static NacosException.Kind kindOf(DocumentOutcome.Reason reason) {
+        return switch (reason) {
+            case INVALID -> NacosException.Kind.INVALID;
+            case NOT_FOUND -> NacosException.Kind.NOT_FOUND;
+            case CONFLICT -> NacosException.Kind.CONFLICT;
+            case LIMIT -> NacosException.Kind.LIMIT;
+            case UNAVAILABLE -> NacosException.Kind.UNAVAILABLE;
+        };
+    }
+}
