@@ -5,6 +5,9 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.gateway.state.GatewayMachine;
@@ -17,6 +20,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.OperatorFile;
 import io.mainstay.platform.Threads.Handle;
 
@@ -31,6 +35,7 @@ import java.util.Map;
 public final class GatewayDomain implements Domain {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration DOCUMENT_INTERVAL = Duration.ofMillis(300);
 
     private static final Setting CONFIG =
             Setting.of(
@@ -39,11 +44,19 @@ public final class GatewayDomain implements Domain {
                     "",
                     "Spring Cloud Gateway route file, in YAML or properties format. Loaded at startup and whenever it changes. Route changes made in other ways last until the file changes.");
 
+    private static final Setting DOCUMENT =
+            Setting.of(
+                    Type.TEXT,
+                    "gateway.document",
+                    "",
+                    "Configuration document with the routes, as [[namespace/]group/]name, in a format of route files. Imported whenever it changes. Use the same value on all nodes.");
+
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
     private @Nullable GatewayService service;
     private @Nullable GatewayMonitor monitor;
     private @Nullable Handle pollTask;
+    private @Nullable RouteDocumentWatcher documentWatcher;
 
     private GatewayDomain(DomainContext context) {
         this.context = context;
@@ -53,7 +66,22 @@ public final class GatewayDomain implements Domain {
         return new DomainFactory() {
             @Override
             public List<Setting> settings() {
-                return List.of(CONFIG);
+                return List.of(CONFIG, DOCUMENT);
+            }
+
+            @Override
+            public List<SettingViolation> check(SettingValues values) {
+                String document = values.text(DOCUMENT.key());
+                if (document.isEmpty()) {
+                    return List.of();
+                }
+                String error =
+                        values.path(CONFIG.key()).isPresent()
+                                ? "Set either gateway.config or gateway.document, not both"
+                                : RouteDocumentWatcher.parseKey(document).validate();
+                return error == null
+                        ? List.of()
+                        : List.of(new SettingViolation(DOCUMENT.key(), error));
             }
 
             @Override
@@ -87,6 +115,7 @@ public final class GatewayDomain implements Domain {
         context.services().register(GatewayStats.class, stats);
         monitor = new GatewayMonitor(started, stats);
         monitor.registerCheck(context.services().get(HealthChecks.class));
+        watchDocument(started);
         context.settings()
                 .path(CONFIG.key())
                 .ifPresent(
@@ -102,6 +131,22 @@ public final class GatewayDomain implements Domain {
                                             .threads()
                                             .every("route-file", POLL_INTERVAL, watcher::poll);
                         });
+    }
+
+    private void watchDocument(Gateway gateway) {
+        String document = context.settings().text(DOCUMENT.key());
+        if (!document.isEmpty()) {
+            documentWatcher =
+                    new RouteDocumentWatcher(
+                            RouteDocumentWatcher.parseKey(document),
+                            context.services().get(Documents.class),
+                            gateway,
+                            context.platform().threads());
+            documentWatcher.registerCheck(context.services().get(HealthChecks.class));
+            context.services()
+                    .get(ServiceRuntime.class)
+                    .every(DOCUMENT_INTERVAL, documentWatcher::tick);
+        }
     }
 
     @Override
@@ -121,6 +166,9 @@ public final class GatewayDomain implements Domain {
 
     @Override
     public void close() {
+        if (documentWatcher != null) {
+            documentWatcher.close();
+        }
         if (pollTask != null) {
             pollTask.close();
         }

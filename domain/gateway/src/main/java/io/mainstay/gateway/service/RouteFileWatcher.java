@@ -52,7 +52,7 @@ final class RouteFileWatcher {
         try {
             byte[] bytes = file.read(GatewayLimits.MAX_FILE_BYTES);
             String digest = digest(bytes);
-            if (!digest.equals(lastDigest())) {
+            if (!digest.equals(lastDigest(gateway.versions()))) {
                 importFile(bytes, digest);
             } else {
                 warnIfReadDifferently(bytes, digest);
@@ -62,8 +62,9 @@ final class RouteFileWatcher {
         }
     }
 
-    private String lastDigest() {
-        return gateway.versions().reversed().stream()
+    /// Returns the digest of the last imported source; empty if none is retained.
+    static String lastDigest(List<PlanVersion> versions) {
+        return versions.reversed().stream()
                 .map(PlanVersion::digest)
                 .filter(digest -> !digest.isEmpty())
                 .findFirst()
