@@ -209,6 +209,20 @@ groups:
         annotations:
           summary: "Znodes use 90 % of their size limit on {{ $labels.instance }}"
           description: "Delete unused znodes, or raise coordination.max-tree-bytes and the heap."
+      - alert: MainstayDocumentsNearLimit
+        expr: mainstay_problem{code="documents-near-limit"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Documents use 90 % of their size limit on {{ $labels.instance }}"
+          description: "Delete unused documents, or raise documents.max-bytes and the heap."
+      - alert: MainstayDocumentsStale
+        expr: increase(mainstay_documents_stale_reads_total[3m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} serves documents that may be outdated"
+          description: "The node cannot reach a majority, or is far behind. Run 'mainstay cluster status'."
       - alert: MainstayCommitSlow
         expr: histogram_quantile(0.99, rate(mainstay_raft_commit_duration_seconds_bucket[5m])) > 1
         for: 10m
@@ -252,7 +266,7 @@ groups:
           description: "Delete unused consumer groups, or raise metrics.max-series."
       # Every problem that has no alert of its own.
       - alert: MainstayProblem
-        expr: max by (code) (mainstay_problem{code!~"backup-failed|circuit-breaker-open|clocks-differ|consumer-lag-growing|data-lost|groups-offline|link-certificate-ends|no-majority|node-away|node-impaired|outgoing-calls-paused|queue-backlog-growing|transactions-parked|transactions-stuck|under-replicated|znodes-near-limit"}) == 1
+        expr: max by (code) (mainstay_problem{code!~"backup-failed|circuit-breaker-open|clocks-differ|consumer-lag-growing|data-lost|documents-near-limit|groups-offline|link-certificate-ends|no-majority|node-away|node-impaired|outgoing-calls-paused|queue-backlog-growing|transactions-parked|transactions-stuck|under-replicated|znodes-near-limit"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -25,6 +25,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.NodeBackupWriter;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,9 +37,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -207,11 +208,7 @@ class DocumentsFromAnyNodeTest {
         assertThat(((Rejected) tooLarge).reason()).isEqualTo(Reason.LIMIT);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.getAsBoolean()) {
-            assertThat(deadline - System.nanoTime()).as("time left for the condition").isPositive();
-            Thread.sleep(10);
-        }
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().atMost(1, TimeUnit.MINUTES).until(condition);
     }
 }
