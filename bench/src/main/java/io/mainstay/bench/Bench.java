@@ -6,6 +6,7 @@ import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.log.StorageBench;
+import io.mainstay.bench.nacos.NacosBench;
 import io.mainstay.bench.process.CpuSteal;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.HeartbeatScaleBench;
@@ -35,6 +36,7 @@ import java.util.Optional;
             AmqpBench.class,
             CoordinationBench.class,
             GatewayBench.class,
+            NacosBench.class,
             KafkaBench.class,
             StorageBench.class,
             KernelBench.class,

@@ -41,7 +41,18 @@ public record ServerProcess(String name, Process process, int port, List<String>
     public static ServerProcess startNode(
             String java, String classpath, Path workDirectory, String listener, String... settings)
             throws IOException, InterruptedException {
-        int port = freePort();
+        return startNode(java, classpath, workDirectory, listener, freePort(), settings);
+    }
+
+    /// Like the overload above, on a given port.
+    public static ServerProcess startNode(
+            String java,
+            String classpath,
+            Path workDirectory,
+            String listener,
+            int port,
+            String... settings)
+            throws IOException, InterruptedException {
         List<String> command = jvmCommand(java, classpath);
         command.addAll(1, BenchJvmFlags.forNode(classpath));
         command.addAll(
