@@ -200,7 +200,7 @@ function Details({ instance }: { instance: Instance }) {
       />
       <Detail
         name="Lease"
-        value={`${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}
+        value={instance.leaseDurationMs === 0 ? "None (persistent)" : `${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}
       />
       <Detail name="Heartbeats on this node" value={instance.beats === undefined ? "–" : count(instance.beats)} />
       <Detail name="Registered" value={dateTime(instance.registeredMs)} />

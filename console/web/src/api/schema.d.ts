@@ -1464,7 +1464,7 @@ export interface DocumentDraft {
    */
   tags?: string;
   /**
-   * For a content that a Nacos client has encrypted. Kept only while the content is.
+   * For a content that a Nacos client has encrypted. Required to change such a content.
    */
   encryptedDataKey?: string;
   /**

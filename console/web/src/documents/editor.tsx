@@ -144,6 +144,7 @@ function RuleFields({ rule }: { rule: GrayRule | undefined }) {
 }
 
 function ContentEditor({ value, errorLine, onChange }: { value: EditableText; errorLine: number; onChange: (value: EditableText) => void }) {
+  const picker = useRef<HTMLInputElement>(null);
   const gutter = useRef<HTMLPreElement>(null);
   const [problem, setProblem] = useState("");
   const numbers = value.text.split("\n").map((_, at) => `${at + 1}\n`);
@@ -178,7 +179,8 @@ function ContentEditor({ value, errorLine, onChange }: { value: EditableText; er
           {[...new Set(["LF", "CRLF", value.ending])].map((each) => <option key={each} value={each}>{each}</option>)}
         </select>
         <label class="check"><input type="checkbox" checked={value.hasMark} onChange={() => onChange({ ...value, hasMark: !value.hasMark })} /> Byte order mark</label>
-        <input type="file" name="file" aria-label="Load a file" onChange={(event) => load(event.currentTarget)} />
+        <button type="button" onClick={() => picker.current!.click()}>Load a file…</button>
+        <input ref={picker} type="file" name="file" hidden onChange={(event) => load(event.currentTarget)} />
       </div>
       {problem !== "" && <p class="bad" role="alert">{problem}</p>}
     </div>

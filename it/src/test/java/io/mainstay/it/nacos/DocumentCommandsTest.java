@@ -131,6 +131,7 @@ class DocumentCommandsTest {
                     .map(name -> cli.content(name + in))
                     .containsExactly(WINDOWS_TEXT, "{", "abc");
             assertThat(cli.show("cipher-c" + in, "encryptedDataKey")).isEqualTo("key");
+            cli.run(2, "publish cipher-c" + in + file("plain"));
 
             nacos.documents.remove("G/b.json");
             nacos.failsDetails = true;

@@ -4705,7 +4705,7 @@ components:
         description: { type: string }
         application: { type: string }
         tags: { type: string, description: "Comma-separated." }
-        encryptedDataKey: { type: string, description: "For a content that a Nacos client has encrypted. Kept only while the content is." }
+        encryptedDataKey: { type: string, description: "For a content that a Nacos client has encrypted. Required to change such a content." }
         gray: { type: string, description: "Publishes the gray version with this name." }
         addresses: { type: array, items: { type: string }, description: "With `labels`, the gray version's rule." }
         labels: { type: object, additionalProperties: { type: string } }

@@ -61,6 +61,13 @@ record DocumentEdit(DocumentDraft draft, @Nullable Document base, long revision)
                     "content has " + content.size() + " bytes",
                     "at most " + DocumentLimits.MAX_CONTENT_BYTES);
         }
+        if (!body.has("encryptedDataKey")
+                && !metadata.encryptedDataKey().equals(old.encryptedDataKey())) {
+            throw new BadRequestException(
+                    "encryptedDataKey",
+                    "the document is encrypted: change it with the client that published it",
+                    "");
+        }
         rejectIf(key.validate());
         rejectIf(rule == null ? null : rule.validate());
         long revision = replaced == null ? 0 : replaced.revision();

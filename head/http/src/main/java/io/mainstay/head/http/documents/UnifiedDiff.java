@@ -12,6 +12,9 @@ final class UnifiedDiff {
     /// Bounds time and memory. Texts that differ in more lines are shown as wholly replaced.
     private static final int MAX_EDITS = 1_000;
 
+    /// Bounds memory. The rest of a longer text counts as one line.
+    private static final int MAX_LINES = 100_000;
+
     private static final int CONTEXT_LINES = 3;
 
     private UnifiedDiff() {}
@@ -42,7 +45,9 @@ final class UnifiedDiff {
                                     range(start - added, hunk.size() - adds),
                                     range(start - removed, hunk.size() - removes)));
             for (String line : hunk) {
-                lines.add(line.replace("\n", ""));
+                lines.add(
+                        line.substring(0, line.length() - (line.endsWith("\n") ? 1 : 0))
+                                .replace("\n", "\n" + line.charAt(0)));
                 if (!line.endsWith("\n")) {
                     lines.add("\\ No newline at end of file");
                 }
@@ -58,7 +63,9 @@ final class UnifiedDiff {
     }
 
     private static String[] split(String text) {
-        return text.isEmpty() ? new String[0] : text.split("(?<=\n)");
+        return Stream.of(text.split("(?<=\n)", MAX_LINES))
+                .filter(line -> !line.isEmpty())
+                .toArray(String[]::new);
     }
 
     /// Returns all lines, each after its sign.
