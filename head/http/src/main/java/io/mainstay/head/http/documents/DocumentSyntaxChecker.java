@@ -37,6 +37,10 @@ final class DocumentSyntaxChecker {
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
+    /// The ends of Jackson's messages that name its own features.
+    private static final String JACKSON_ADVICE =
+            "( \\([^(]*\\[Source:|: enable `| \\(not recognized as).*";
+
     private DocumentSyntaxChecker() {}
 
     /// Returns the syntax that is checked; empty for none. The name counts if the type has no syntax,
@@ -101,8 +105,7 @@ final class DocumentSyntaxChecker {
             throw new PropertyFileException(
                     location == null ? 0 : location.getLineNr(),
                     "invalid JSON: "
-                            + invalid.getOriginalMessage()
-                                    .replaceFirst(" \\([^(]*\\[Source:.*", ""));
+                            + invalid.getOriginalMessage().replaceFirst(JACKSON_ADVICE, ""));
         }
     }
 
