@@ -10,7 +10,7 @@ import { Text } from "./text";
 /** The code of a problem that the console shows in more detail than the node's message. */
 const EVICTIONS_SUSPENDED = "evictions-held";
 /** The problems that do not make requests fail yet. */
-const WARNINGS = new Set(["certificate-ends", "consumer-lag-growing", "queue-backlog-growing", "znodes-near-limit"]);
+const WARNINGS = new Set(["certificate-ends", "consumer-lag-growing", "documents-near-limit", "queue-backlog-growing", "znodes-near-limit"]);
 const EXPANDED_EVENTS = 3;
 const MAX_MESSAGE_LENGTH = 2_000;
 
@@ -102,6 +102,8 @@ const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
   "transactions-stuck": ["All transactions", link("transactions")],
   "transactions-parked": ["All transactions", link("transactions")],
   "queue-backlog-growing": ["Longest queues", linkWithParams({ sort: "ready", reverse: "true" }, "queues")],
+  "documents-near-limit": ["Largest documents", linkWithParams({ sort: "bytes", reverse: "true" }, "documents")],
+  "route-document-rejected": ["All routes", link("routes")],
   "znodes-near-limit": ["Znodes", link("coordination")],
   "memory-low": ["Queues with the most unacked messages", linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };

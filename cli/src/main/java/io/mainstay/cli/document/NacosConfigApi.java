@@ -48,9 +48,14 @@ final class NacosConfigApi {
     /// Returns the `title` and `description` of each namespace, by ID.
     Map<String, Map<String, String>> namespaces() {
         Map<String, Map<String, String>> namespaces = new LinkedHashMap<>();
-        for (Object item :
-                CliJson.list(
-                        get(isV3 ? V3_NAMESPACES : "/v1/console/namespaces", Map.of()), "data")) {
+        HttpResponse<String> response =
+                isV3 ? null : http.send("GET", "/v1/console/namespaces", Map.of());
+        // Nacos 3 lacks that call even if its v1 API is enabled.
+        Object list =
+                response == null || response.statusCode() == 404
+                        ? get(V3_NAMESPACES, Map.of())
+                        : NacosHttpClient.json(response);
+        for (Object item : CliJson.list(list, "data")) {
             String id = string(item, "namespace");
             namespaces.put(
                     id.isEmpty() ? PUBLIC : id,

@@ -55,9 +55,9 @@ class FromNacosGuideTest {
         }
         send(
                 request(
-                                "console/namespaces?namespaceDesc=d&namespaceName=shop-"
+                                "v3/admin/core/namespace?namespaceDesc=d&namespaceName=shop-"
                                         + namespace
-                                        + "&customNamespaceId="
+                                        + "&namespaceId="
                                         + namespace)
                         .POST(HttpRequest.BodyPublishers.noBody()));
         send(publish("orders.yaml&type=yaml&desc=Orders&appName=shop&config_tags=a,b", ORDERS));
@@ -73,12 +73,12 @@ class FromNacosGuideTest {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(
-                        URI.create("http://" + old + "/nacos/v1/" + path + "&tenant=" + namespace))
+                        URI.create("http://" + old + "/nacos/" + path + "&tenant=" + namespace))
                 .timeout(Duration.ofMinutes(1));
     }
 
     private HttpRequest.Builder document(String nameAndQuery) {
-        return request("cs/configs?group=" + GROUP + "&dataId=" + nameAndQuery);
+        return request("v1/cs/configs?group=" + GROUP + "&dataId=" + nameAndQuery);
     }
 
     private HttpRequest.Builder publish(String nameAndQuery, String content) {
@@ -188,7 +188,7 @@ class FromNacosGuideTest {
 
     private void uploadToOldServer(Path zip) throws Exception {
         send(
-                request("cs/configs?import=true&policy=OVERWRITE&namespace=" + namespace)
+                request("v1/cs/configs?import=true&policy=OVERWRITE&namespace=" + namespace)
                         .header("Content-Type", "multipart/form-data; boundary=boundary")
                         .POST(
                                 HttpRequest.BodyPublishers.concat(
@@ -247,7 +247,8 @@ class FromNacosGuideTest {
                     "import "
                             + Files.write(
                                     directory.resolve("old.zip"),
-                                    send(request("cs/configs?ids=&" + export + "=true")).body()));
+                                    send(request("v1/cs/configs?ids=&" + export + "=true"))
+                                            .body()));
             assertThat(List.of("content", "application"))
                     .map(field -> cli.show("orders.yaml", field))
                     .containsExactly(ORDERS, "shop");
