@@ -66,7 +66,8 @@ export function Dialog({ title, action, danger = false, wide = false, disabled =
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class={danger ? "danger" : "primary"} disabled={busy || disabled}>
+          {/* A double click must not confirm the review that its first click opened. */}
+          <button type="submit" onClick={(event) => event.detail > 1 && event.preventDefault()} class={danger ? "danger" : "primary"} disabled={busy || disabled}>
             {action}
           </button>
         </div>

@@ -47,11 +47,11 @@ function List() {
       <StatusMessage text={message} />
       <PolledList noun="document" read={documentApi.list} columns={COLUMNS} keyOf={(each) => each.group + "/" + each.name} empty="No documents. Applications read their configuration from documents, with a client of Nacos, Spring Cloud Config, Apollo or Mainstay.">
         {live.canWrite && (
-          <div class="buttons">
+          <>
             <button type="button" onClick={() => setOpenDialog("import")}>Import…</button>
             <button type="button" onClick={() => setOpenDialog("export")}>Export…</button>
             <button type="button" onClick={() => setOpenDialog("new")}>New document…</button>
-          </div>
+          </>
         )}
       </PolledList>
       {openDialog === "new" && <DocumentEditor base={null} isGray={false} close={close} />}

@@ -82,7 +82,7 @@ class ConsoleDocumentsTest {
 
     private static void submit(String button) {
         browser.click(button);
-        browser.awaitNoText("dialog", button);
+        browser.awaitNoText("dialog", "Cancel");
     }
 
     @Test

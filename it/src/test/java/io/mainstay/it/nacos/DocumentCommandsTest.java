@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,6 +99,8 @@ class DocumentCommandsTest {
         String command = "import " + source + " --namespace one";
         assertThat(List.of(cli.run(2, command), cli.run(2, "publish b --file " + other)))
                 .allSatisfy(error -> assertThat(error).contains("b.properties", "line 2", "GBK"));
+        Files.writeString(other, "b=1", StandardCharsets.UTF_16);
+        assertThat(cli.run(2, command)).contains("UTF-16");
         Files.writeString(other, "b=1");
         cli.run(command + " --dry-run");
         cli.run(5, "show a.yaml --namespace one");

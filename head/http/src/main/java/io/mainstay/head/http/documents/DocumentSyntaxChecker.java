@@ -79,8 +79,7 @@ final class DocumentSyntaxChecker {
         }
         try {
             switch (syntax) {
-                // Accepts any tag, such as the `!SHARDING` of ShardingSphere.
-                case "yaml" -> YamlFlattener.readVerbatimKeys(text, LIMITS);
+                case "yaml" -> checkYaml(text);
                 case "properties" -> PropertiesParser.read(text, LIMITS);
                 case "json" -> checkJson(text);
                 case "xml" -> checkXml(text);
@@ -90,6 +89,21 @@ final class DocumentSyntaxChecker {
         } catch (PropertyFileException invalid) {
             return new SyntaxProblemJson(
                     Math.max(0, invalid.line()), String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /// Accepts any tag, such as the `!SHARDING` of ShardingSphere.
+    private static void checkYaml(String text) throws PropertyFileException {
+        YamlFlattener.readVerbatimKeys(text, LIMITS);
+        if (text.contains("@")) {
+            try {
+                // The flattener tolerates Maven's `@name@`, on which clients fail. YAML reserves
+                // the backtick in the same places.
+                YamlFlattener.readVerbatimKeys(text.replace('@', '`'), LIMITS);
+            } catch (PropertyFileException reserved) {
+                throw new PropertyFileException(
+                        reserved.line(), "invalid YAML: quote a value that begins with '@'");
+            }
         }
     }
 

@@ -35,6 +35,7 @@ class DocumentSyntaxCheckerTest {
                         List.of(
                                 errorLine("a.yml", "a: 1\r\na: 2"),
                                 errorLine("a.yaml", "a:\n\tb: 1"),
+                                errorLine("a.yaml", "a: me@x@y\nb: @version@"),
                                 errorLine("a.json", "{}\n{}"),
                                 errorLine("a.json", "{\"a\":1,\n\"a\":2}"),
                                 errorLine("a.json", "[\n\"\\q\"]"),
