@@ -49,6 +49,8 @@ spec:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: management, port: 15672, targetPort: management}
     - {name: metrics, port: 15692, targetPort: metrics}
+    - {name: nacos, port: 8848, targetPort: nacos}
+    - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
     - {name: seata, port: 8091, targetPort: seata}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
 ---
@@ -128,6 +130,8 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: management, containerPort: 15672}
             - {name: metrics, containerPort: 15692}
+            - {name: nacos, containerPort: 8848}
+            - {name: nacos-grpc, containerPort: 9848}
             - {name: seata, containerPort: 8091}
             - {name: zookeeper, containerPort: 2181}
             - {name: peer, containerPort: 7000}

@@ -24,6 +24,8 @@ grpc: 8701
 dtm: 36789
 dtm-grpc: 36790
 seata: 8091
+nacos: 8848
+nacos-grpc: 9848
 management: 15672
 metrics: 15692
 {{- if eq (include "mainstay.tlsRequired" .) "false" }}

@@ -37,7 +37,7 @@ import javax.net.ssl.TrustManagerFactory;
 class TlsMigrationTest {
 
     private static final List<String> HTTP_PORTS =
-            List.of("http", "eureka", "rabbitmq", "rabbitmq-metrics", "dtm");
+            List.of("http", "eureka", "rabbitmq", "rabbitmq-metrics", "dtm", "nacos");
 
     @TempDir Path directory;
 
@@ -158,6 +158,7 @@ class TlsMigrationTest {
             }
             assertThat(addresses).containsKey("amqp");
             assertSpeaksTls("amqps");
+            assertSpeaksTls("nacos-grpc");
         }
     }
 
@@ -183,7 +184,9 @@ class TlsMigrationTest {
                             "gateway-tls",
                             "dtm",
                             "dtm-grpc",
-                            "seata");
+                            "seata",
+                            "nacos",
+                            "nacos-grpc");
             for (String listener : addresses.keySet()) {
                 assertSpeaksTls(listener);
             }

@@ -62,6 +62,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The rows of the authorization matrix: one real request each. To add a row, add a line to
 /// [#all].
@@ -91,7 +92,7 @@ final class AccessProbes {
     }
 
     /// A denial that the client does not report as an exception.
-    private static final class DeniedException extends Exception {
+    static final class DeniedException extends Exception {
         private static final long serialVersionUID = 1;
     }
 
@@ -168,6 +169,10 @@ final class AccessProbes {
     }
 
     List<Probe> all() {
+        return Stream.concat(basic().stream(), new NacosProbes(node).all().stream()).toList();
+    }
+
+    private List<Probe> basic() {
         ClientFrame list =
                 ClientFrame.newBuilder()
                         .setListServices(ListServices.newBuilder().setRequestId(1))

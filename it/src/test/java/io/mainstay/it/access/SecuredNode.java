@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
@@ -136,6 +137,18 @@ final class SecuredNode implements AutoCloseable {
                 TOKEN.matcher(asRoot("http", "PUT", "/api/v1/users/" + user + "/tokens/test", ""));
         assertThat(token.find()).isTrue();
         return token.group(1);
+    }
+
+    String nacosAddress() {
+        return "127.0.0.1:" + port("nacos");
+    }
+
+    String nacosToken(String user) {
+        return new NacosScriptClient(nacosAddress())
+                .ok("POST /v1/auth/login username=" + user + "&password=" + PASSWORD)
+                .json()
+                .path("accessToken")
+                .asString();
     }
 
     Connection amqp(String user, String vhost) throws Exception {

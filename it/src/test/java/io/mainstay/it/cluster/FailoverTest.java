@@ -2,6 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.transactions.SeataFixture;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
@@ -12,12 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Clients of the registry, a queue, dtm and Seata continue when one node of three is killed. They
+/// Clients of the registry, a queue, dtm, Seata and Nacos continue when one node of three is killed. They
 /// share one cluster, which is most of the cost. The fault tests of `--long` go further.
 @ExtendWith(ClusterPermit.class)
 class FailoverTest {
@@ -30,6 +32,9 @@ class FailoverTest {
         try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
                 Workload sagas = new SagaWorkload(cluster.nodes());
                 Workload seata = new SeataWorkload(directory, cluster.nodes());
+                NacosWorkload nacos =
+                        new NacosWorkload(
+                                cluster.nodes(), Collections.nCopies(4, NacosClientVersion.V3));
                 CheckedQueue queue =
                         new CheckedQueue(
                                 "orders",
@@ -37,7 +42,7 @@ class FailoverTest {
                                 cluster.nodes().get(1).amqpPort(),
                                 MESSAGES_PER_SECOND)) {
             List<NodeProcess> nodes = cluster.nodes();
-            List<Workload> workloads = List.of(seata, sagas);
+            List<Workload> workloads = List.of(seata, sagas, nacos);
             for (Workload workload : workloads) {
                 workload.start();
                 workload.awaitProgress();
@@ -70,6 +75,7 @@ class FailoverTest {
                     workload.stop();
                 }
 
+                nacos.awaitListeners();
                 leader.restart();
                 cluster.awaitHealth();
                 RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());

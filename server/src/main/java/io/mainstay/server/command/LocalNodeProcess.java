@@ -4,8 +4,10 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.server.Main;
 import io.mainstay.server.modules.ServerModules;
+import io.mainstay.server.node.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,9 @@ final class LocalNodeProcess {
             for (HeadFactory head : ServerModules.MAINSTAY.heads()) {
                 for (HeadPort port : head.ports()) {
                     settings.put(port.id() + ".port", "" + (port.defaultPort() + portOffset));
+                    if (head.isOptInAfterUpgrade() && isUpgraded(home.resolve(name))) {
+                        settings.put(port.id() + ".enabled", "false");
+                    }
                 }
             }
         }
@@ -77,6 +82,11 @@ final class LocalNodeProcess {
                         yaml.append(key).append(": ").append(CliJson.write(value)).append('\n'));
         Files.writeString(node.file(".yaml"), yaml);
         return node;
+    }
+
+    private static boolean isUpgraded(Path data) {
+        return Files.exists(data.resolve(NodeIdentity.FILE))
+                && !Files.exists(data.resolve(NewDirectoryMarker.FILE));
     }
 
     private Path file(String suffix) {

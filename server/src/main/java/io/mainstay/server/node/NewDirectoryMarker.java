@@ -7,7 +7,7 @@ import java.io.IOException;
 /// A file that marks a data directory as created or restored by 0.3.0 or later. Without it, the listeners
 /// that 0.2.0 lacks are off until they are configured, so that an upgrade takes no port from another server.
 public final class NewDirectoryMarker {
-    private static final String FILE = "defaults-0.3";
+    public static final String FILE = "defaults-0.3";
 
     private NewDirectoryMarker() {}
 
