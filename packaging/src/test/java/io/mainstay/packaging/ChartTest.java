@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Checks the rendered manifests. `-Dmainstay.write-docs=true` regenerates those for `kubectl`.
 class ChartTest {
@@ -65,6 +66,12 @@ class ChartTest {
                         .filter(Matcher::matches)
                         .filter(port -> !port.group(1).matches("amqps|peer|.*-tls"))
                         .map(port -> port.group(2))
+                        // The gRPC port of Nacos has no key.
+                        .flatMap(
+                                port ->
+                                        port.equals("8848")
+                                                ? Stream.of(port, "9848")
+                                                : Stream.of(port))
                         .toList();
 
         assertThat(ports).hasSizeGreaterThan(8);

@@ -78,7 +78,8 @@ class NacosLoginTest {
             String content = "own".repeat(10_000);
             assertThat(client.publish("secret", "G", content)).isTrue();
             Conditions.await("the change", SecuredNode.DEADLINE, () -> received.contains(content));
-            assertThat(node.api(SecuredNode.ROOT, "GET /connections", "", 200)).contains(team);
+            assertThat(node.api(SecuredNode.ROOT, "GET /traffic/connections", "", 200))
+                    .contains(team);
         }
         try (var anonymous = StockNacosClient.config(version, node.nacosAddress())) {
             assertThatThrownBy(() -> anonymous.get("secret", "G")).hasMessageContaining("403");

@@ -212,6 +212,6 @@ final class NacosNamespaceHandler {
         out.writeStringProperty("namespaceDesc", title.description());
         out.writeNumberProperty("quota", REPORTED_QUOTA);
         out.writeNumberProperty("configCount", reader.counts().getOrDefault(namespace, 0));
-        out.writeNumberProperty("type", id.equals(NacosCall.PUBLIC_NAMESPACE) ? 0 : 2);
+        out.writeNumberProperty("type", id.equals(NacosCall.PUBLIC_NAMESPACE) ? 0 : 1);
     }
 }

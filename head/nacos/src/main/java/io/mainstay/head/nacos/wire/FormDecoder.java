@@ -44,7 +44,7 @@ public final class FormDecoder {
         String delimiter = "--" + boundary.group(1);
         byte[] file = new byte[0];
         int count = 0;
-        int position = text.indexOf(delimiter);
+        int position = text.indexOf(delimiter, 0, Math.min(form.length, MAX_PART_HEADER_CHARS));
         while (position < 0 || !text.startsWith("--", position + delimiter.length())) {
             checkCount(++count);
             int headersEnd = text.indexOf("\r\n\r\n", position);
