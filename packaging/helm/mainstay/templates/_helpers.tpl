@@ -84,11 +84,17 @@ kafka-tls: 9093
 {{- end }}
 {{- end }}
 
-{{/* Server-side apply rejects a duplicate name, so extraEnv replaces a variable in place. */}}
+{{/* Server-side apply rejects a duplicate name, so extraEnv replaces a variable in place.
+     $(NAME) sees only earlier variables, so those of extraEnv that refer to no other come first. */}}
 {{- define "mainstay.mergedEnv" -}}
 {{- $all := concat (include "mainstay.env" . | fromYamlArray) (.Values.extraEnv | default list) }}
 {{- $byName := dict }}
 {{- $names := list }}
+{{- range .Values.extraEnv }}
+{{- if not (contains "$(" (toString .value)) }}
+{{- $names = append $names .name }}
+{{- end }}
+{{- end }}
 {{- range $all }}
 {{- $_ := set $byName .name . }}
 {{- $names = append $names .name }}

@@ -162,6 +162,23 @@ class ChartTest {
     }
 
     @Test
+    void variablesFollowThoseThatTheyReferTo() throws IOException {
+        RenderedChart chart =
+                RenderedChart.production(
+                        directory,
+                        String.join(
+                                ",",
+                                "extraEnv[0].name=POD_IP,extraEnv[0].valueFrom.fieldRef.fieldPath=status.podIP",
+                                "extraEnv[1].name=MAINSTAY_KAFKA_ADVERTISED_HOST,extraEnv[1].value=$(POD_IP)",
+                                "extraEnv[2].name=LABEL,extraEnv[2].value=$(MAINSTAY_NODE_ID)"));
+        assertThat(chart.container().getEnv())
+                .extracting(EnvVar::getName)
+                .doesNotHaveDuplicates()
+                .containsSubsequence("POD_IP", "MAINSTAY_KAFKA_ADVERTISED_HOST")
+                .containsSubsequence("MAINSTAY_NODE_ID", "LABEL");
+    }
+
+    @Test
     void upgradeThatOmitsTheValuesOfAClusterIsRejected() throws IOException {
         Map<String, String> objects =
                 Map.of(
