@@ -80,7 +80,8 @@ public record NodeHealth(
                     "outgoing-calls-paused",
                     "certificate-ends",
                     "link-certificate-ends",
-                    "backup-failed");
+                    "backup-failed",
+                    "object-store-failed");
 
     /// The codes of the problems that a client's application causes, and that no node can resolve.
     private static final Set<String> APPLICATION_CODES =
