@@ -75,8 +75,12 @@ final class MetricsReferencePage {
 
                 The admin port serves these for the first tree. All but `zk_up` and `zk_server_leader` also exist without the prefix,
                 as in ZooKeeper's Prometheus provider. A cluster adds `zk_quorum_size`, and its leader `zk_learners`, `zk_followers`,
-                `zk_synced_followers`, `zk_synced_observers` and `zk_leader_uptime`. The `jvm_*` names of ZooKeeper's dashboard are
-        served too, except `jvm_pause_time_ms`.
+                `zk_synced_followers`, `zk_synced_observers`, `zk_synced_non_voting_followers` and `zk_leader_uptime`. A follower adds
+                `zk_learner_commit_received_count`. The numbers of znodes, sessions and watches are those of the namespace `default`.
+
+                Without the prefix only, there are the `jvm_*` names of [ZooKeeper's dashboard](../operations/monitoring.md#existing-dashboards),
+                and `read_per_namespace_sum` and `write_per_namespace_sum`. These two count the bytes of this node's clients by top-level
+                znode (`key`), for the first 1,000 that are used, if `world:anyone` may list the root.
 
                 %s
                 ## RabbitMQ-compatible metrics

@@ -37,6 +37,7 @@ class ReferencePagesTest {
     private static final Path DOCS = Path.of("..", "docs");
 
     private static void isUpToDate(String name, String page) throws IOException {
+        assertThat(page).as("Markdown shows an indented page as code").doesNotStartWith(" ");
         Path file = DOCS.resolve(name);
         if (Boolean.getBoolean("mainstay.write-docs")) {
             Files.createDirectories(file.getParent());

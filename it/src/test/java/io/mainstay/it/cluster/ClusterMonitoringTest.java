@@ -375,6 +375,12 @@ class ClusterMonitoringTest {
                             .isEqualTo(PARTITIONS);
                     assertThat(series(all, "kafka_brokers", "").getSum())
                             .isEqualTo(cluster.running().size());
+                    for (EmbeddedNode node : cluster.running()) {
+                        String address = "127.0.0.1:" + node.kafkaPort();
+                        assertThat(series(all, "kafka_broker_info", address).getSum()).isEqualTo(1);
+                    }
+                    assertThat(series(all, "learner_commit_received_count", "").getCount())
+                            .isEqualTo(cluster.running().size() - 1);
                     assertThat(series(all, "zk_server_leader", "").getSum()).isEqualTo(1);
                     for (String latency :
                             List.of("raft_commit", "raft_replication", "journal_fsync")) {

@@ -116,6 +116,10 @@ public interface RaftGroup {
 
     GroupStatus status();
 
+    default ReplicaMetrics metrics() {
+        return new ReplicaMetrics(new RaftLatencies());
+    }
+
     default ReplicaSize size() {
         return new ReplicaSize();
     }

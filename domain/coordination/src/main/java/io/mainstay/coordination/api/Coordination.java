@@ -116,6 +116,9 @@ public interface Coordination {
     /// may then be stale or empty and must not be served.
     boolean hasFailed();
 
+    /// Returns the number of sessions, of all namespaces, that this process has expired as the leader.
+    long expiredSessionCount();
+
     /// Returns this node's role for the tree.
     Mode mode();
 

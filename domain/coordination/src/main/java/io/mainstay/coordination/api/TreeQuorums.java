@@ -1,5 +1,7 @@
 package io.mainstay.coordination.api;
 
+import io.mainstay.common.RunningSummary.Totals;
+
 /// Reports the replication state of each znode tree's raft group, for monitoring.
 @FunctionalInterface
 public interface TreeQuorums {
@@ -20,5 +22,14 @@ public interface TreeQuorums {
             int syncedObservers,
             int term,
             long appended,
-            long committed) {}
+            long committed,
+            Activity activity) {}
+
+    /// The measurements of this node's replica since the process started.
+    record Activity(
+            Totals commitNanos,
+            Totals proposalBytes,
+            Totals electionNanos,
+            Totals snapshotWriteNanos,
+            Totals startupLoadNanos) {}
 }

@@ -24,6 +24,7 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
@@ -227,13 +228,20 @@ public final class CoordinationDomain implements Domain {
         List<Integer> voters = status.voters();
         Set<Integer> fetching = groups.followers(id);
         int followers = (int) fetching.stream().filter(voters::contains).count();
+        ReplicaMetrics metrics = groups.group(id).metrics();
         return new TreeQuorums.Quorum(
                 voters.size(),
                 followers,
                 fetching.size() - followers,
                 status.term(),
                 status.endOffset(),
-                status.highWatermark());
+                status.highWatermark(),
+                new TreeQuorums.Activity(
+                        metrics.commitNanos.totals(),
+                        metrics.proposalBytes.totals(),
+                        metrics.electionNanos.totals(),
+                        metrics.snapshotWriteNanos.totals(),
+                        metrics.startupLoadNanos.totals()));
     }
 
     private SortedMap<Integer, EnsembleMember> nodes() {

@@ -452,6 +452,11 @@ public final class CoordinationService implements Coordination {
     }
 
     @Override
+    public long expiredSessionCount() {
+        return sessionTracker.expiredCount();
+    }
+
+    @Override
     public Mode mode() {
         if (group.status().voters().size() == 1) {
             return Mode.STANDALONE;

@@ -55,6 +55,9 @@ final class SessionTracker {
     /// Sessions whose close command is pending. Entries are added while holding this object's lock.
     private final ConcurrentHashMap<Long, Boolean> expiring = new ConcurrentHashMap<>();
 
+    /// Guarded by `this`.
+    private long expiredCount;
+
     private volatile int leadingTerm = -1;
 
     /// The term for which the expiry clock was started. Ticker thread only.
@@ -168,7 +171,12 @@ final class SessionTracker {
         List<SessionView> expired =
                 new ArrayList<>(expiryClock.findExpired(now, machine.sessions()));
         expired.removeIf(session -> expiring.putIfAbsent(session.id(), true) != null);
+        expiredCount += expired.size();
         return expired;
+    }
+
+    synchronized long expiredCount() {
+        return expiredCount;
     }
 
     /// Runs `onConfirmed` if this node still leads in `term` after this call and has applied

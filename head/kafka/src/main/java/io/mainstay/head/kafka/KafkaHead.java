@@ -2,6 +2,8 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
@@ -14,6 +16,8 @@ import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// Serves the Kafka protocol on all its listeners. Must be stopped before the topics domain.
@@ -65,6 +70,7 @@ final class KafkaHead implements Head {
                                 : TlsSettings.clientCa(context.settings()),
                         () -> new KafkaConnection(dispatcher, users, access, oauth, listener));
             }
+            head.registerBrokerInfo(context);
             started = true;
         } finally {
             if (!started) {
@@ -72,6 +78,27 @@ final class KafkaHead implements Head {
             }
         }
         return head;
+    }
+
+    /// Serves the metric of `kafka_exporter`. Each node reports only itself.
+    private void registerBrokerInfo(HeadContext context) {
+        if (endpoints.isEmpty()) {
+            return;
+        }
+        TopicStore store =
+                context.services().get(TopicNamespaces.class).in(NamespaceName.DEFAULT).store();
+        Map<String, String> labels =
+                Map.of(
+                        "id",
+                        Integer.toString(store.nodeId()),
+                        "address",
+                        endpoints.getFirst().url().replaceFirst(".*://", ""));
+        context.meters()
+                .gauges(
+                        Metric.of(
+                                "kafka.broker.info",
+                                "Advertised or else bound address of the node's first listener; always 1"),
+                        series -> series.accept(labels, 1));
     }
 
     private static Authenticator authenticator(

@@ -108,6 +108,7 @@ final class SessionHandshake {
                     request.timeoutMs(),
                     outcome -> connection.execute(() -> onSessionOutcome(outcome)));
         } else {
+            connection.stats().recordSessionResume();
             coordination.attachSession(
                     request.session(),
                     request.password(),

@@ -38,6 +38,7 @@ final class ZnodeReadHandler {
     private final ZnodeWatcher watcher;
     private final ZooKeeperReplyEncoder replies;
     private final Supplier<List<AclIdentity>> identities;
+    private final SubtreeTraffic.Recorder traffic;
 
     /// @param watches supplies those of the client's namespace
     /// @param watcher the owner of the watches that reads set
@@ -46,11 +47,13 @@ final class ZnodeReadHandler {
             Supplier<WatchManager> watches,
             ZnodeWatcher watcher,
             ZooKeeperReplyEncoder replies,
-            Supplier<List<AclIdentity>> identities) {
+            Supplier<List<AclIdentity>> identities,
+            SubtreeTraffic.Recorder traffic) {
         this.watches = watches;
         this.watcher = watcher;
         this.replies = replies;
         this.identities = identities;
+        this.traffic = traffic;
     }
 
     /// A read of one znode: the required permissions and the encoder of its result.
@@ -97,8 +100,14 @@ final class ZnodeReadHandler {
         }
         ReadOperation operation = operation(type, path, node, tree);
         return allows(node, operation.permissions)
-                ? replies.success(xid, tree.zxid(), operation.encoder)
+                ? replies.success(xid, tree.zxid(), out -> encode(out, path, operation))
                 : replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_AUTH);
+    }
+
+    private void encode(JuteWriter out, String path, ReadOperation operation) {
+        int start = out.bytesWritten();
+        operation.encoder.accept(out);
+        traffic.onRead(path, out.bytesWritten() - start);
     }
 
     private boolean allows(Znode node, int permissions) {
@@ -201,7 +210,7 @@ final class ZnodeReadHandler {
             out.writeInt(OpCode.ERROR).writeBool(false).writeInt(error).writeInt(error);
         } else {
             out.writeInt(op.type).writeBool(false).writeInt(0);
-            operation(op.type, op.path, node, tree).encoder.accept(out);
+            encode(out, op.path, operation(op.type, op.path, node, tree));
         }
     }
 }

@@ -347,7 +347,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private ZooKeeperRequestHandler requestHandler() {
         ZooKeeperRequestHandler present = requestHandler;
         if (present == null) {
-            present = new ZooKeeperRequestHandler(this, head.coordination());
+            present =
+                    new ZooKeeperRequestHandler(
+                            this, head.coordination(), head.connections().subtreeTraffic());
             requestHandler = present;
         }
         return present;
@@ -413,6 +415,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             // Its user was deleted or demoted. A client must not believe that it still watches.
             onSessionLost();
         } else if (event.acl().allows(Acl.READ, authentication().identities())) {
+            stats.recordEvent(event.kind());
             write(WatchEventEncoder.encode(event, replies()));
         }
     }
@@ -434,6 +437,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             traffic.onError();
         }
         inbox.drainUpTo(zxid);
+        stats.recordResponseSize(response.readableBytes() - Integer.BYTES);
         stats.recordResponse(
                 zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs(), isWrite);
         write(response);

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ZooKeeperConnectionRegistry {
 
     private final int maxPerAddress;
+    private final SubtreeTraffic subtreeTraffic = new SubtreeTraffic();
     private final Map<ZooKeeperConnection, Boolean> open = new ConcurrentHashMap<>();
     private final Map<Long, ZooKeeperConnection> bySession = new ConcurrentHashMap<>();
 
@@ -84,6 +85,10 @@ final class ZooKeeperConnectionRegistry {
     /// Returns all connections, with or without a session.
     Collection<ZooKeeperConnection> all() {
         return Collections.unmodifiableSet(open.keySet());
+    }
+
+    SubtreeTraffic subtreeTraffic() {
+        return subtreeTraffic;
     }
 
     int count() {

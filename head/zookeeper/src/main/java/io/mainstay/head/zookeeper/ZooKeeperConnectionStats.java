@@ -1,5 +1,8 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.coordination.watch.WatchEvent;
+
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -24,8 +27,40 @@ final class ZooKeeperConnectionStats {
     private static final int READ_LATENCY_SUM = 14;
     private static final int WRITES = 15;
     private static final int WRITE_LATENCY_SUM = 16;
+    private static final int CREATED_EVENTS = 17;
+    private static final int DELETED_EVENTS = 18;
+    private static final int DATA_EVENTS = 19;
+    private static final int CHILDREN_EVENTS = 20;
+    private static final int RESUMED_SESSIONS = 21;
+    private static final int SIZE_MIN = 22;
+    private static final int SIZE_MAX = 23;
+    private static final int SIZE_LAST = 24;
 
-    private final AtomicLongArray values = new AtomicLongArray(17);
+    /// The totals that only Prometheus reads, by ZooKeeper's names.
+    private static final Map<String, Integer> TOTALS =
+            Map.of(
+                    "bytes_received_count",
+                    RECEIVED_BYTES,
+                    "readlatency_count",
+                    READS,
+                    "readlatency_sum",
+                    READ_LATENCY_SUM,
+                    "updatelatency_count",
+                    WRITES,
+                    "updatelatency_sum",
+                    WRITE_LATENCY_SUM,
+                    "node_created_watch_count_sum",
+                    CREATED_EVENTS,
+                    "node_deleted_watch_count_sum",
+                    DELETED_EVENTS,
+                    "node_changed_watch_count_sum",
+                    DATA_EVENTS,
+                    "node_children_watch_count_sum",
+                    CHILDREN_EVENTS,
+                    "revalidate_count",
+                    RESUMED_SESSIONS);
+
+    private final AtomicLongArray values = new AtomicLongArray(SIZE_LAST + 1);
 
     private long get(int index) {
         return values.getOpaque(index);
@@ -47,6 +82,35 @@ final class ZooKeeperConnectionStats {
 
     void recordReceivedBytes(int bytes) {
         add(RECEIVED_BYTES, bytes);
+    }
+
+    void recordEvent(WatchEvent.Kind kind) {
+        add(
+                switch (kind) {
+                    case CREATED -> CREATED_EVENTS;
+                    case DELETED -> DELETED_EVENTS;
+                    case DATA_CHANGED -> DATA_EVENTS;
+                    case CHILDREN_CHANGED -> CHILDREN_EVENTS;
+                },
+                1);
+    }
+
+    void recordSessionResume() {
+        add(RESUMED_SESSIONS, 1);
+    }
+
+    /// @param bytes without the length prefix
+    void recordResponseSize(int bytes) {
+        lowerMinSize(bytes);
+        values.setOpaque(SIZE_MAX, Math.max(bytes, get(SIZE_MAX)));
+        values.setOpaque(SIZE_LAST, bytes);
+    }
+
+    /// No response is empty, so 0 stands for none.
+    private void lowerMinSize(long bytes) {
+        if (bytes > 0 && (get(SIZE_MIN) == 0 || bytes < get(SIZE_MIN))) {
+            values.setOpaque(SIZE_MIN, bytes);
+        }
     }
 
     void recordSent() {
@@ -79,20 +143,15 @@ final class ZooKeeperConnectionStats {
             values.setOpaque(
                     LATENCY_MIN, get(RESPONSES) == 0 ? min : Math.min(min, get(LATENCY_MIN)));
         }
-        for (int index :
-                new int[] {
-                    RECEIVED,
-                    SENT,
-                    OUTSTANDING,
-                    RESPONSES,
-                    LATENCY_SUM,
-                    RECEIVED_BYTES,
-                    READS,
-                    READ_LATENCY_SUM,
-                    WRITES,
-                    WRITE_LATENCY_SUM
-                }) {
+        for (int index : new int[] {RECEIVED, SENT, OUTSTANDING, RESPONSES, LATENCY_SUM}) {
             add(index, other.get(index));
+        }
+        TOTALS.values().forEach(index -> add(index, other.get(index)));
+        lowerMinSize(other.get(SIZE_MIN));
+        values.setOpaque(SIZE_MAX, Math.max(other.get(SIZE_MAX), get(SIZE_MAX)));
+        if (other.get(LAST_AT) > get(LAST_AT)) {
+            values.setOpaque(LAST_AT, other.get(LAST_AT));
+            values.setOpaque(SIZE_LAST, other.get(SIZE_LAST));
         }
         values.setOpaque(LATENCY_MAX, Math.max(other.get(LATENCY_MAX), get(LATENCY_MAX)));
     }
@@ -122,17 +181,12 @@ final class ZooKeeperConnectionStats {
 
     /// Returns the totals that only Prometheus reads, under ZooKeeper's names.
     Map<String, Long> requestTotals() {
-        return Map.of(
-                "bytes_received_count",
-                get(RECEIVED_BYTES),
-                "readlatency_count",
-                get(READS),
-                "readlatency_sum",
-                get(READ_LATENCY_SUM),
-                "updatelatency_count",
-                get(WRITES),
-                "updatelatency_sum",
-                get(WRITE_LATENCY_SUM));
+        Map<String, Long> totals = new HashMap<>();
+        TOTALS.forEach((name, index) -> totals.put(name, get(index)));
+        totals.put("min_client_response_size", get(SIZE_MIN));
+        totals.put("max_client_response_size", get(SIZE_MAX));
+        totals.put("last_client_response_size", get(SIZE_LAST));
+        return totals;
     }
 
     long minLatencyMs() {

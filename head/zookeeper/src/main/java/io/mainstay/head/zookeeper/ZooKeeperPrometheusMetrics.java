@@ -2,7 +2,9 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.RunningSummary.Totals;
 import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.TreeQuorums.Activity;
 import io.mainstay.coordination.api.TreeQuorums.Quorum;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.platform.Clock;
@@ -51,8 +53,50 @@ final class ZooKeeperPrometheusMetrics {
                             "fsynctime_sum", "Total time of the journal's syncs, in milliseconds"),
                     Map.entry("proposal_count", "Entries appended in the tree's raft group"),
                     Map.entry("commit_count", "Entries committed in the tree's raft group"),
+                    Map.entry("election_time_count", "Elections that this node has seen"),
+                    Map.entry("election_time_sum", "Total time of elections, in milliseconds"),
+                    Map.entry("looking_count", "Elections that this node has seen"),
+                    Map.entry("snapshottime_count", "Snapshots written"),
+                    Map.entry("snapshottime_sum", "Total time of snapshot writes, in milliseconds"),
+                    Map.entry("startup_snap_load_time_count", "Snapshots loaded at startup"),
                     Map.entry(
-                            "election_time_count", "Elections in the tree's raft group: its term"),
+                            "startup_snap_load_time_sum",
+                            "Time to load the snapshot at startup, in milliseconds"),
+                    Map.entry("quorum_ack_latency_count", "Proposals committed as the leader"),
+                    Map.entry(
+                            "quorum_ack_latency_sum",
+                            "Total time from append to apply on the leader, in milliseconds"),
+                    Map.entry(
+                            "learner_commit_received_count",
+                            "Committed entries that this follower knows"),
+                    Map.entry(
+                            "synced_non_voting_followers",
+                            "Always 0: a node without a vote is an observer"),
+                    Map.entry(
+                            "unrecoverable_error_count",
+                            "Whether the tree is out of service until an operator acts"),
+                    Map.entry("stale_sessions_expired", "Sessions that this node has expired"),
+                    Map.entry("revalidate_count", "Requests to resume a session at this node"),
+                    Map.entry(
+                            "min_proposal_size",
+                            "Min size of a batch of writes, in bytes; -1 if none"),
+                    Map.entry("min_client_response_size", "Min size of a response, in bytes"),
+                    Map.entry(
+                            "max_proposal_size",
+                            "Max size of a batch of writes, in bytes; -1 if none"),
+                    Map.entry("max_client_response_size", "Max size of a response, in bytes"),
+                    Map.entry(
+                            "last_proposal_size",
+                            "Last size of a batch of writes, in bytes; -1 if none"),
+                    Map.entry("last_client_response_size", "Last size of a response, in bytes"),
+                    Map.entry(
+                            "node_created_watch_count_sum", "Watch events sent for created znodes"),
+                    Map.entry(
+                            "node_deleted_watch_count_sum", "Watch events sent for deleted znodes"),
+                    Map.entry("node_changed_watch_count_sum", "Watch events sent for changed data"),
+                    Map.entry(
+                            "node_children_watch_count_sum",
+                            "Watch events sent for changed children"),
                     Map.entry(
                             "leader_uptime",
                             "Time for which this node has led the tree, in milliseconds"),
@@ -89,6 +133,7 @@ final class ZooKeeperPrometheusMetrics {
 
     void register(MetricRegistry meters) {
         ZooKeeperJvmMetrics.register(meters);
+        stats.clients().subtreeTraffic().register(meters, stats.coordination());
         HELP.forEach(
                 (name, help) -> {
                     MetricRegistry.Family<Number> family =
@@ -136,10 +181,33 @@ final class ZooKeeperPrometheusMetrics {
         Quorum group = quorum.get();
         values.put("proposal_count", group.appended());
         values.put("commit_count", group.committed());
-        values.put("election_time_count", group.term());
+        putActivity(values, group.activity());
+        Coordination coordination = stats.coordination();
+        values.put("stale_sessions_expired", coordination.expiredSessionCount());
+        values.put("unrecoverable_error_count", coordination.hasFailed() ? 1 : 0);
+        if (coordination.mode() == Coordination.Mode.FOLLOWER) {
+            values.put("learner_commit_received_count", group.committed());
+        }
         if (ledTerm >= 0) {
+            values.put("synced_non_voting_followers", 0);
             values.put("leader_uptime", (clock.nanoTime() - leaderSinceNanos) / 1_000_000);
         }
         return values;
+    }
+
+    private static void putActivity(Map<String, Object> values, Activity activity) {
+        putDurations(values, "election_time", activity.electionNanos());
+        putDurations(values, "snapshottime", activity.snapshotWriteNanos());
+        putDurations(values, "startup_snap_load_time", activity.startupLoadNanos());
+        putDurations(values, "quorum_ack_latency", activity.commitNanos());
+        values.put("looking_count", activity.electionNanos().count());
+        values.put("min_proposal_size", activity.proposalBytes().min());
+        values.put("max_proposal_size", activity.proposalBytes().max());
+        values.put("last_proposal_size", activity.proposalBytes().last());
+    }
+
+    private static void putDurations(Map<String, Object> values, String name, Totals nanos) {
+        values.put(name + "_count", nanos.count());
+        values.put(name + "_sum", nanos.sum() / 1e6);
     }
 }

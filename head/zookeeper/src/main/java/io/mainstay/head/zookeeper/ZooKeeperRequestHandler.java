@@ -38,6 +38,7 @@ final class ZooKeeperRequestHandler {
     private final NamespaceBinding binding;
     private final ZooKeeperReplyEncoder replies;
     private final ZnodeReadHandler reads;
+    private final SubtreeTraffic.Recorder traffic;
 
     /// Replaced when the connection is bound to a namespace, which is before its first write.
     private SessionWriter writer;
@@ -47,7 +48,8 @@ final class ZooKeeperRequestHandler {
     /// Wakes the connection, so that it retries its waiting requests.
     private final Runnable onCapacity;
 
-    ZooKeeperRequestHandler(ZooKeeperConnection connection, Coordination coordination) {
+    ZooKeeperRequestHandler(
+            ZooKeeperConnection connection, Coordination coordination, SubtreeTraffic subtrees) {
         this.connection = connection;
         this.coordination = coordination;
         this.binding = connection.binding();
@@ -55,12 +57,14 @@ final class ZooKeeperRequestHandler {
         SessionOutcome.Open session = connection.session();
         this.writer = coordination.writer(session.session(), session.generation());
         this.onCapacity = () -> connection.execute(() -> {});
+        this.traffic = subtrees.new Recorder(() -> binding.coordination().namespace());
         this.reads =
                 new ZnodeReadHandler(
                         this::watches,
                         connection,
                         replies,
-                        () -> connection.authentication().identities());
+                        () -> connection.authentication().identities(),
+                        traffic);
     }
 
     /// Returns whether the tree accepts a write now. If not, the connection is woken when it does.
@@ -245,6 +249,7 @@ final class ZooKeeperRequestHandler {
         if (ZnodeWriteRequest.closesConnection(outcome)) {
             connection.close();
         } else {
+            traffic.onWritten(writeRequest.changes(), outcome.results());
             request.complete(writeRequest.encodeResponse(xid, outcome, replies));
         }
     }

@@ -552,6 +552,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
         group.term = change.epoch();
         group.leader = change.leaderId().orElse(-1);
+        group.metrics().onLeaderChange(group.term, group.leader >= 0, group.clock.nanoTime());
         if (previousTerm >= 0 && !(isLeader && change.epoch() == previousTerm)) {
             // This also applies if this replica immediately wins a later term.
             group.leaderTerm = -1;

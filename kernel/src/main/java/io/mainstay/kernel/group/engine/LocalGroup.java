@@ -16,6 +16,7 @@ import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.RaftLatencies;
+import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.ReplicaSize;
 import io.mainstay.kernel.group.log.JournalRaftLog;
@@ -122,7 +123,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     final FollowerAcks acks = new FollowerAcks();
     final ReplicationLatencySampler replicationLatency;
-    private final RaftLatencies latencies;
+    private final ReplicaMetrics metrics;
     private final ReplicaSize size = new ReplicaSize();
 
     /// Set when payloads were released and the driver has not yet released their journal records.
@@ -160,7 +161,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.time = time;
         this.rules = rules;
         this.largeCommands = largeCommands;
-        this.latencies = latencies;
+        this.metrics = new ReplicaMetrics(latencies);
         this.replicationLatency = new ReplicationLatencySampler(latencies.replication());
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
         this.scheduler = scheduler;
@@ -189,8 +190,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     @Override
-    public RaftLatencies latencies() {
-        return latencies;
+    public ReplicaMetrics metrics() {
+        return metrics;
     }
 
     @Override

@@ -27,7 +27,10 @@ public final class SnapshotLoadPolicy {
     /// @throws IOException if a later release wrote the snapshot
     static @Nullable Throwable restore(GroupApplier applier) throws IOException {
         try {
+            LocalGroup group = applier.group();
+            long startNanos = group.clock.nanoTime();
             applier.restore();
+            group.metrics().startupLoadNanos.record(group.clock.nanoTime() - startNanos);
             return null;
         } catch (NewerFormatException e) {
             throw new IOException(

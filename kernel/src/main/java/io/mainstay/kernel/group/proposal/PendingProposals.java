@@ -67,7 +67,9 @@ public final class PendingProposals {
     /// Completes a removed proposal.
     public void complete(Pending pending, ProposalOutcome outcome) {
         if (outcome instanceof ProposalOutcome.Applied) {
-            group.latencies().commit().record(group.clock().nanoTime() - pending.appendedNanos);
+            group.metrics()
+                    .onCommitted(
+                            pending.proposal, group.clock().nanoTime() - pending.appendedNanos);
         }
         queue.complete(pending.proposal, outcome);
     }

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group.proposal;
 
-import io.mainstay.kernel.group.RaftLatencies;
+import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.replica.GroupContext;
 import io.mainstay.kernel.group.replica.GroupExecutor;
@@ -28,5 +28,5 @@ public interface ProposalTarget extends GroupContext, GroupExecutor, GroupFence 
     /// Returns the replica's log. A rebuild replaces it.
     JournalRaftLog log();
 
-    RaftLatencies latencies();
+    ReplicaMetrics metrics();
 }

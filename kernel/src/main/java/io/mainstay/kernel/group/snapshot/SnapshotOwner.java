@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.ReplicaSize;
 import io.mainstay.kernel.group.replica.GroupContext;
 import io.mainstay.kernel.group.replica.GroupExecutor;
@@ -12,4 +13,6 @@ public interface SnapshotOwner extends GroupContext, GroupExecutor, GroupFence {
     long snapshotOffset();
 
     ReplicaSize size();
+
+    ReplicaMetrics metrics();
 }

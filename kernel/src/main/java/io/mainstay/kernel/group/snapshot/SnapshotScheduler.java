@@ -69,6 +69,7 @@ public final class SnapshotScheduler {
     private long retainedPayloadBytes;
 
     private long snapshotNanos;
+    private long writeStartNanos;
     private long sizeSampledAt;
 
     /// The offset of the last written snapshot if the engine has not confirmed it yet, or -1.
@@ -178,6 +179,7 @@ public final class SnapshotScheduler {
                 && !retainsTooMuchJournal()) {
             return false;
         }
+        writeStartNanos = group.clock().nanoTime();
         OffsetAndEpoch id = new OffsetAndEpoch(next, lastEpoch);
         AsyncSnapshot started =
                 new AsyncSnapshot(
@@ -261,6 +263,7 @@ public final class SnapshotScheduler {
         }
         snapshotFailed = false;
         snapshotNanos = group.clock().nanoTime();
+        group.metrics().snapshotWriteNanos.record(snapshotNanos - writeStartNanos);
         unconfirmedSnapshot = started.id.offset();
         unconfirmedBytes = started.entryBytes;
         listener.onSnapshotWritten(started.id, started.timeMs);
