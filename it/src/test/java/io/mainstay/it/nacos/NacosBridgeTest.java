@@ -137,7 +137,7 @@ class NacosBridgeTest {
     private TestHttp.Response forward(String method, String url)
             throws IOException, InterruptedException {
         if (url.contains(hiddenPath)) {
-            return new TestHttp.Response(404, "", "");
+            return new TestHttp.Response(404, "", "{}");
         }
         if (url.contains("/login?") && url.contains("password=p%26ss")) {
             return new TestHttp.Response(200, "", "{\"accessToken\":\"t\"}");

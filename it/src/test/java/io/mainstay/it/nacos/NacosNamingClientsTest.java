@@ -202,6 +202,13 @@ class NacosNamingClientsTest {
                                                     + port)
                                     .status())
                     .isEqualTo(400);
+            api.ok(
+                    "PUT /v1/ns/cluster serviceName=db clusterName=DEFAULT healthChecker={'type':'NONE'}");
+            api.ok(
+                    "PUT /v1/ns/health/instance serviceName=db healthy=false ip=127.0.0.1 port="
+                            + port);
+            assertThat(api.ok("GET /v1/ns/instance serviceName=db ip=127.0.0.1 port=" + port))
+                    .contains("\"healthy\":false");
             client.call("deregisterInstance", "db", instance(client, port, persistent));
             watcher.awaitPorts();
         }

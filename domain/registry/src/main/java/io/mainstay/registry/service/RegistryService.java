@@ -307,6 +307,12 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         }
     }
 
+    /// Cancels an instance, unless it has registered again since `seen`.
+    public void cancelIfCurrent(RegisteredInstance seen, Consumer<ChangeOutcome> done) {
+        long registration = Math.max(0, seen.registration());
+        submit(seen.key(), new RegistryCommand.Evict(seen.key(), registration), true, done);
+    }
+
     @Override
     public void override(
             InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {

@@ -101,7 +101,9 @@ final class EurekaPeerReconciler {
 
     private boolean shouldImport(@Nullable RegisteredInstance local, InstanceRegistration remote) {
         if (local != null) {
-            return remote.ownerStampMs() > local.ownerStampMs();
+            // An instance of another protocol has no timestamp, and was sent with its registration
+            // time.
+            return remote.ownerStampMs() > new EurekaInstanceFields(local).lastDirtyMs();
         }
         EurekaPeerOutbox.Entry pending = outbox.peek(remote.key());
         // Skip an instance that was cancelled locally while the peer was unreachable, unless it has

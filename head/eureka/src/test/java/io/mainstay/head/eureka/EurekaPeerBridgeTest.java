@@ -104,6 +104,16 @@ class EurekaPeerBridgeTest {
     }
 
     @Test
+    void instanceWithoutTimestampIsNotReplacedByItsOwnReplica() throws Exception {
+        registerLocally("own", 0);
+        RegisteredInstance own = registry.instance(key("own")).orElseThrow();
+        peer.applications =
+                FakeEurekaServer.applications(instance("own", own.registeredMs(), "UNKNOWN"));
+        startBridge();
+        assertThat(registry.instance(key("own"))).contains(own);
+    }
+
+    @Test
     void changesFromAPeerAreNotForwarded() throws Exception {
         startBridge();
         peers.inbound().register(registration("i1", 5), outcome -> {});

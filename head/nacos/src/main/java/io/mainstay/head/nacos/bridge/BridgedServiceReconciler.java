@@ -9,7 +9,7 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.service.RegistryService;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,19 +28,18 @@ import java.util.stream.Collectors;
 ///
 /// @param clusterId the value of that entry
 record BridgedServiceReconciler(
-        ServiceRegistry registry,
+        RegistryService registry,
         NacosServiceCatalog catalog,
         NacosPeerClient peer,
         String clusterId) {
 
-    private static final String HOLDER = "nacos-bridge";
     private static final String MARKER = "mainstay.bridge";
 
     /// The lease of mirrors on both sides. It outlasts a failover of the bridge.
     static final LeaseTerms LEASE = new LeaseTerms(10_000, 60_000);
 
     static boolean isImported(RegisteredInstance instance) {
-        return instance.holder().equals(HOLDER);
+        return instance.holder().equals(NacosInstanceMapper.BRIDGE_HOLDER);
     }
 
     /// @param mayRemove whether Nacos's list can be trusted to be complete
@@ -74,7 +73,7 @@ record BridgedServiceReconciler(
             if (isImported(instance)
                     && !imported.contains(instance.key())
                     && (mayRemove || !isShared)) {
-                registry.cancel(instance.key(), done);
+                registry.cancelIfCurrent(instance, done);
             }
         }
         exportInstances(
@@ -101,7 +100,8 @@ record BridgedServiceReconciler(
         Set<InstanceKey> keys = new HashSet<>();
         for (NacosInstance instance : instances) {
             InstanceRegistration mirror =
-                    NacosInstanceMapper.toRegistration(service, instance, HOLDER, LEASE, "");
+                    NacosInstanceMapper.toRegistration(
+                            service, instance, NacosInstanceMapper.BRIDGE_HOLDER, LEASE, "");
             if (keys.add(mirror.key())
                     && registry.instance(mirror.key())
                             .filter(existing -> !isImported(existing) || mirror.matches(existing))

@@ -17,7 +17,6 @@ import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceName;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.service.RegistryReadBarrier;
 import io.mainstay.registry.service.RegistryService;
 import io.vertx.core.Vertx;
@@ -113,7 +112,7 @@ public final class NacosBridge implements AutoCloseable {
                         services.get(Vertx.class), url, Map.of("User-Agent", "Mainstay"));
         reconciler =
                 new BridgedServiceReconciler(
-                        services.get(ServiceRegistry.class),
+                        registry,
                         new NacosServiceCatalog(registry, barrier),
                         new NacosPeerClient(http, url.credentials()),
                         context.node().cluster());
@@ -178,7 +177,7 @@ public final class NacosBridge implements AutoCloseable {
                     .flatMap(namespace -> registry.view(namespace).services().values().stream())
                     .flatMap(service -> service.instances().stream())
                     .filter(BridgedServiceReconciler::isImported)
-                    .forEach(instance -> reconciler.registry().renew(instance.key(), 0));
+                    .forEach(instance -> registry.renew(instance.key(), 0));
         }
     }
 
@@ -224,7 +223,8 @@ public final class NacosBridge implements AutoCloseable {
                         !failedNanos.containsKey(namespace),
                         isRenewing,
                         outcome -> {
-                            if (outcome instanceof ChangeOutcome.Rejected rejected) {
+                            if (outcome instanceof ChangeOutcome.Rejected rejected
+                                    && rejected.reason() != ChangeOutcome.Reason.STALE) {
                                 report(service, rejected.message());
                             }
                         });

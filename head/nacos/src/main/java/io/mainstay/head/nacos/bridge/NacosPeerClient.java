@@ -13,12 +13,15 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
@@ -27,6 +30,7 @@ final class NacosPeerClient {
 
     private static final int PAGE_SIZE = 500;
     private static final int MAX_PAGES = 400;
+    private static final int SERVICE_NOT_FOUND = 21008;
 
     /// The server responded with an error.
     static final class RejectedException extends IOException {
@@ -95,15 +99,38 @@ final class NacosPeerClient {
         throw new IOException("more than " + MAX_PAGES * PAGE_SIZE + " services");
     }
 
-    /// Returns the enabled instances.
+    /// Returns the enabled instances. v3 lists only one cluster at a time.
     List<NacosInstance> instances(NacosServiceName service)
             throws IOException, InterruptedException {
-        NacosFields response =
-                NacosFields.parse(
-                        call(HttpMethod.GET, instancePath() + "/list", parameters(service)));
-        return requiredArray(response, isV3 ? "data" : "hosts").stream()
-                .map(NacosInstance::parseJson)
-                .toList();
+        List<NacosInstance> instances = new ArrayList<>();
+        for (String cluster : isV3 ? clusters(service) : Set.of("")) {
+            Map<String, Object> query = parameters(service);
+            if (isV3) {
+                query.put("clusterName", cluster);
+            }
+            NacosFields response =
+                    NacosFields.parse(call(HttpMethod.GET, instancePath() + "/list", query));
+            requiredArray(response, isV3 ? "data" : "hosts")
+                    .forEach(json -> instances.add(NacosInstance.parseJson(json)));
+        }
+        return instances;
+    }
+
+    private Set<String> clusters(NacosServiceName service)
+            throws IOException, InterruptedException {
+        String path = "v3/admin/ns/service";
+        BridgeHttpClient.Response response =
+                sendLoggedIn(HttpMethod.GET, path, parameters(service));
+        if (response.status() != 200
+                && NacosFields.parse(response.body()).integer("code", 0) == SERVICE_NOT_FOUND) {
+            return Set.of();
+        }
+        NacosFields.parse(bodyOf(path, response)).object("data").required("serviceName");
+        return Set.copyOf(
+                JsonMapper.shared()
+                        .readTree(response.body())
+                        .at("/data/clusterMap")
+                        .propertyNames());
     }
 
     /// An unexpected response must not pass for an empty list.
@@ -179,8 +206,14 @@ final class NacosPeerClient {
         return parameters;
     }
 
-    /// Logs in when the server asks for it.
     private byte[] call(HttpMethod method, String path, Map<String, Object> parameters)
+            throws IOException, InterruptedException {
+        return bodyOf(path, sendLoggedIn(method, path, parameters));
+    }
+
+    /// Logs in when the server asks for it.
+    private BridgeHttpClient.Response sendLoggedIn(
+            HttpMethod method, String path, Map<String, Object> parameters)
             throws IOException, InterruptedException {
         BridgeHttpClient.Response response = send(method, path, parameters);
         if (credentials != null && (response.status() == 401 || response.status() == 403)) {
@@ -202,7 +235,7 @@ final class NacosPeerClient {
                             .required("accessToken");
             response = send(method, path, parameters);
         }
-        return bodyOf(path, response);
+        return response;
     }
 
     private static byte[] bodyOf(String path, BridgeHttpClient.Response response)

@@ -69,7 +69,10 @@ record InstanceHttpHandler(
     private static InstanceQuery query(NacosHttpCall call) {
         return new InstanceQuery(
                 NamingCalls.service(call, Action.READ),
-                call.fields().string(call.version() == 1 ? "clusters" : "clusterName"),
+                call.fields()
+                        .string(
+                                call.version() == 1 ? "clusters" : "clusterName",
+                                call.version() == 3 ? NacosInstanceAddress.DEFAULT_CLUSTER : ""),
                 call.fields().bool("healthyOnly", false));
     }
 
@@ -236,7 +239,8 @@ record InstanceHttpHandler(
                 () -> {
                     if (!catalog.exists(query.service())) {
                         throw new NacosException(
-                                NacosException.Kind.NOT_FOUND, "There is no such service.");
+                                        NacosException.Kind.NOT_FOUND, "There is no such service.")
+                                .withCode(NamingErrors.GENERIC);
                     }
                     List<NacosInstance> instances =
                             query.inClusters(catalog)

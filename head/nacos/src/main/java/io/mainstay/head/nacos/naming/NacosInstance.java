@@ -126,7 +126,11 @@ public record NacosInstance(
         json.writeNumberProperty("instanceHeartBeatInterval", intervalMs());
         json.writeNumberProperty("instanceHeartBeatTimeOut", heartbeatTimeoutMs());
         json.writeNumberProperty("ipDeleteTimeout", deleteTimeoutMs());
-        json.writeStringProperty("instanceIdGenerator", "simple");
+        if (metadata.isEmpty()) {
+            // Nacos has no value here for an instance with metadata.
+            json.writeStringProperty("instanceIdGenerator", "simple");
+        }
+
         json.writeEndObject();
     }
 

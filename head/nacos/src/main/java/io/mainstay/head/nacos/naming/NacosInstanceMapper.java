@@ -25,6 +25,9 @@ public final class NacosInstanceMapper {
     /// The holder of the addresses that nodes announce for themselves.
     public static final String NODE_HOLDER = "nacos-announcer";
 
+    /// The holder of instances that mirror those of a Nacos server.
+    public static final String BRIDGE_HOLDER = "nacos-bridge";
+
     /// `GROUP@@name` as registered. Absent on instances of other protocols.
     static final String SERVICE = "nacos.service";
 

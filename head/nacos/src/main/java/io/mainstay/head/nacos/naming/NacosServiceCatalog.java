@@ -4,7 +4,7 @@ import io.mainstay.access.api.Action;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosJson;
-import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
@@ -138,12 +138,16 @@ public final class NacosServiceCatalog {
                                         .findFirst());
     }
 
-    /// Rejects an ephemeral registration that would replace a persistent instance, and then expire.
-    void requireNotPersistent(InstanceKey key) {
-        if (registry.persistentInstances().contains(key)) {
+    /// Rejects a switch between ephemeral and persistent. A lease or a connection could otherwise
+    /// remove a persistent instance.
+    void requireSameKind(InstanceRegistration registration) {
+        RegisteredInstance existing = registry.instance(registration.key()).orElse(null);
+        if (existing != null
+                && existing.lease().isPersistent() != registration.lease().isPersistent()
+                && !existing.holder().equals(NacosInstanceMapper.BRIDGE_HOLDER)) {
             throw NacosException.invalid(
-                    "Instance %s is persistent; deregister it before registering it as ephemeral."
-                            .formatted(key.instanceId()));
+                    "Instance %s is registered with another value of 'ephemeral'; deregister it first."
+                            .formatted(existing.key().instanceId()));
         }
     }
 

@@ -16,6 +16,7 @@ final class NamingErrors {
     static final int SERVICE_EXISTS = 21007;
     static final int SERVICE_NOT_FOUND = 21008;
     static final int SERVICE_NOT_EMPTY = 21009;
+    static final int GENERIC = 30000;
 
     private NamingErrors() {}
 

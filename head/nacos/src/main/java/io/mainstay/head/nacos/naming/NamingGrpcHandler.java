@@ -87,7 +87,7 @@ record NamingGrpcHandler(
                         "Field 'ephemeral' is false; use PersistentInstanceRequest or HTTP for a persistent instance.");
             }
             InstanceRegistration registration = instances.toRegistration(service, instance);
-            catalog.requireNotPersistent(registration.key());
+            catalog.requireSameKind(registration);
             registrations.add(registration);
         }
         instances.replace(call, service, registrations, () -> confirm(call));

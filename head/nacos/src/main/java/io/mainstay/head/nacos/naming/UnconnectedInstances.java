@@ -30,9 +30,7 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
                         NacosInstanceMapper.UNCONNECTED_HOLDER,
                         lease,
                         origin.address());
-        if (!lease.isPersistent()) {
-            catalog.requireNotPersistent(registration.key());
-        }
+        catalog.requireSameKind(registration);
         registry.register(registration, origin, NamingCalls.afterChange(call, done));
     }
 
