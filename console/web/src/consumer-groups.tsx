@@ -59,8 +59,9 @@ export function Group({ name }: { name: string }) {
   const [openDialog, setOpenDialog] = useState(false);
   const [isDeleting, setDeleting] = useState(false);
   const [statusText, setStatusText] = useState("");
+  // An unavailable partition has the lag -1, and a sum without it would look like progress.
   const total = (of: (position: GroupDetails["positions"][number]) => number) =>
-    group === null ? null : group.positions.reduce((sum, each) => sum + of(each), 0);
+    group === null || group.positions.some((each) => of(each) < 0) ? null : group.positions.reduce((sum, each) => sum + of(each), 0);
   const lagSamples = useRateSamples(total((each) => each.lag), group);
   const offsetSamples = useRateSamples(total((each) => each.offset), group);
   return (
@@ -117,7 +118,7 @@ const OFFSET_COLUMNS: Column<CommittedOffset>[] = [
     kind: "number",
     cell: (each) => (each.lag > 0 && live.canWrite ? <a href={recordLink(each.topic, each.partition, each.offset)} title="Show the unread records">{count(each.offset)}</a> : count(each.offset)),
   },
-  { title: "End offset", kind: "number", cell: (each) => count(each.end) },
+  { title: "End offset", kind: "number", cell: (each) => (each.end < 0 ? <span class="status bad">unavailable</span> : count(each.end)) },
   ...lagColumns<CommittedOffset>(),
 ];
 
