@@ -99,13 +99,10 @@ final class NamespaceViewPublisher {
         }
         RegistryView old = current;
         long sequence = old.sequence() + 1;
-        TreeMap<String, ServiceInstancesView> services = new TreeMap<>(old.services());
+        SortedServiceMap services = new SortedServiceMap(old.services());
         TreeMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>(old.statusCounts());
         for (ServiceInstancesView after : changed) {
-            ServiceInstancesView before =
-                    after.instances().isEmpty()
-                            ? services.remove(after.service())
-                            : services.put(after.service(), after);
+            ServiceInstancesView before = services.update(after);
             if (before != null) {
                 count(counts, before, -1);
             }
@@ -121,7 +118,7 @@ final class NamespaceViewPublisher {
                 new RegistryView(
                         namespace,
                         sequence,
-                        Collections.unmodifiableSortedMap(services),
+                        services,
                         Collections.unmodifiableSortedMap(counts),
                         recent.view());
         return true;
