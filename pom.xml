@@ -76,6 +76,7 @@
     <module>examples/spring-kafka</module>
     <module>examples/spring-locks</module>
     <module>examples/spring-zookeeper</module>
+    <module>examples/spring-cloud-alibaba</module>
     <module>it/fixtures/kafka-connect</module>
     <module>examples/dtm</module>
     <module>it/fixtures/dubbo</module>
@@ -166,6 +167,11 @@
     <!-- The newest version whose config module is published. That of the release train's version is not. -->
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
     <spring-cloud-netflix.version>5.0.2</spring-cloud-netflix.version>
+    <!-- The server of the release train's version is not published. -->
+    <spring-cloud-config.version>5.0.5</spring-cloud-config.version>
+    <spring-cloud-alibaba.version>2025.1.0.0</spring-cloud-alibaba.version>
+    <apollo.version>2.4.0</apollo.version>
+    <sentinel.version>1.8.8</sentinel.version>
     <eureka.version>2.0.6</eureka.version>
     <amqp-client.version>5.35.0</amqp-client.version>
     <h2.version>2.3.232</h2.version>
@@ -487,6 +493,8 @@
         <module>it/fixtures/kafka-peer</module>
         <module>it/fixtures/kafka-zookeeper</module>
         <module>it/fixtures/seata-older</module>
+        <module>it/fixtures/config-peer</module>
+        <module>it/fixtures/nacos-frameworks</module>
       </modules>
     </profile>
     <!-- All static checks: formatting, Error Prone, nullness and dependency rules. `./mainstay test` enables this profile. -->

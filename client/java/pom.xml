@@ -50,6 +50,10 @@
                   <pattern>io.mainstay.registry.v1</pattern>
                   <shadedPattern>io.mainstay.client.shaded.registry.v1</shadedPattern>
                 </relocation>
+                <relocation>
+                  <pattern>io.mainstay.configuration.v1</pattern>
+                  <shadedPattern>io.mainstay.client.shaded.configuration.v1</shadedPattern>
+                </relocation>
               </relocations>
               <filters>
                 <filter>

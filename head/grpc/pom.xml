@@ -16,6 +16,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-access</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId></dependency>

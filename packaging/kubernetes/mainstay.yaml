@@ -40,6 +40,7 @@ spec:
   selector: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: "mainstay"}
   ports:
     - {name: amqp, port: 5672, targetPort: amqp}
+    - {name: apollo, port: 8080, targetPort: apollo}
     - {name: dtm, port: 36789, targetPort: dtm}
     - {name: dtm-grpc, port: 36790, targetPort: dtm-grpc}
     - {name: eureka, port: 8761, targetPort: eureka}
@@ -52,6 +53,7 @@ spec:
     - {name: nacos, port: 8848, targetPort: nacos}
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
     - {name: seata, port: 8091, targetPort: seata}
+    - {name: spring-config, port: 8888, targetPort: spring-config}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
 ---
 # Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.
@@ -121,6 +123,7 @@ spec:
             - {"name":"MAINSTAY_JAVA_OPTS","value":"-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
           ports:
             - {name: amqp, containerPort: 5672}
+            - {name: apollo, containerPort: 8080}
             - {name: dtm, containerPort: 36789}
             - {name: dtm-grpc, containerPort: 36790}
             - {name: eureka, containerPort: 8761}
@@ -133,6 +136,7 @@ spec:
             - {name: nacos, containerPort: 8848}
             - {name: nacos-grpc, containerPort: 9848}
             - {name: seata, containerPort: 8091}
+            - {name: spring-config, containerPort: 8888}
             - {name: zookeeper, containerPort: 2181}
             - {name: peer, containerPort: 7000}
           # Allows 30 minutes for replaying the journal and waiting for the other nodes.

@@ -51,7 +51,19 @@ export type Overview = NodeSummary & {
  * A protocol that clients log in to, on any of its ports.
  */
 export type Protocol =
-  "http" | "eureka" | "grpc" | "amqp" | "rabbitmq" | "rabbitmq-metrics" | "kafka" | "zookeeper" | "dtm" | "seata";
+  | "http"
+  | "eureka"
+  | "grpc"
+  | "amqp"
+  | "rabbitmq"
+  | "rabbitmq-metrics"
+  | "kafka"
+  | "zookeeper"
+  | "dtm"
+  | "seata"
+  | "nacos"
+  | "spring-config"
+  | "apollo";
 /**
  * An instance, with the fields of its registration that lists and events omit.
  */

@@ -26,6 +26,8 @@ dtm-grpc: 36790
 seata: 8091
 nacos: 8848
 nacos-grpc: 9848
+spring-config: 8888
+apollo: 8080
 management: 15672
 metrics: 15692
 {{- if eq (include "mainstay.tlsRequired" .) "false" }}

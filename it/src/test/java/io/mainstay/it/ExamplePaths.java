@@ -29,7 +29,7 @@ public final class ExamplePaths {
         return target("demo/service-streaming");
     }
 
-    static Path demoServiceStreamingOlder() {
+    public static Path demoServiceStreamingOlder() {
         return target("it/fixtures/demo-service-streaming-older");
     }
 
@@ -113,6 +113,20 @@ public final class ExamplePaths {
     /// The libraries of an application with the `io.seata` starter; built for long tests only.
     public static Path seataOlder() {
         return target("it/fixtures/seata-older");
+    }
+
+    /// Spring Cloud Config's server and client, and Apollo's client; built for long tests only.
+    public static Path configPeer() {
+        return target("it/fixtures/config-peer");
+    }
+
+    /// Dubbo, Sentinel and Seata on a Nacos client; built for long tests only.
+    public static Path nacosFrameworks() {
+        return target("it/fixtures/nacos-frameworks");
+    }
+
+    public static Path springCloudAlibaba() {
+        return target("examples/spring-cloud-alibaba");
     }
 
     static Path gateway() {

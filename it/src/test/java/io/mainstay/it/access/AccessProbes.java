@@ -24,6 +24,11 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.mainstay.client.ClientOptions;
+import io.mainstay.client.Credentials;
+import io.mainstay.client.DocumentName;
+import io.mainstay.client.DocumentWatcher;
+import io.mainstay.client.RefusedException;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.registry.v1.Cancel;
 import io.mainstay.registry.v1.ClientFrame;
@@ -99,6 +104,7 @@ final class AccessProbes {
     private static boolean isDenial(Throwable failure) {
         return switch (failure) {
             case DeniedException _,
+                    RefusedException _,
                     AuthorizationException _,
                     SaslAuthenticationException _,
                     KeeperException.NoAuthException _ ->
@@ -137,6 +143,11 @@ final class AccessProbes {
         this.node = node;
         node.asRoot("http", "PUT", "/api/v1/namespaces/team-a", "{}");
         node.asRoot("rabbitmq", "PUT", "/api/vhosts/other", "");
+        node.asRoot(
+                "http",
+                "PUT",
+                "/api/v1/documents/shop/application.properties",
+                "{'content':'a=1'}");
         node.asRoot("http", "PUT", "/api/v1/messaging/queues/held", "");
         node.asRoot("http", "PUT", "/api/v1/messaging/queues/held?vhost=other", "");
         try (Admin admin = node.kafkaAdmin(ROOT);
@@ -332,6 +343,15 @@ final class AccessProbes {
                         "ZooKeeper",
                         "change a znode",
                         zooKeeper(client -> client.setData("/open", new byte[1], -1))),
+                new Probe(
+                        "Spring Cloud Config",
+                        "read documents in `default`",
+                        http("spring-config", "GET", "/ns/default/shop/dev", "")),
+                new Probe(
+                        "Apollo",
+                        "read a document in `default`",
+                        http("apollo", "GET", "/ns/default/configs/shop/default/application", "")),
+                new Probe("Document watch", "read a document in `default`", this::watchDocument),
                 new Probe("dtm", "list transactions", http("dtm", "GET", "/api/dtmsvr/all", "")),
                 new Probe(
                         "dtm", "begin a transaction", http("dtm", "GET", "/api/dtmsvr/newGid", "")),
@@ -341,6 +361,25 @@ final class AccessProbes {
                         http("dtm", "GET", "/api/dtmsvr/resetCronTime", "")),
                 new Probe("dtm over gRPC", "begin a transaction", this::newGid),
                 new Probe("Seata", "begin a transaction", this::beginSeata));
+    }
+
+    private void watchDocument(String user) throws Exception {
+        ClientOptions options =
+                ClientOptions.builder()
+                        .addresses("127.0.0.1:" + node.port("grpc"))
+                        .namespace("default")
+                        .credentials(Credentials.basic(user, SecuredNode.PASSWORD))
+                        .build();
+        try (DocumentWatcher watcher = DocumentWatcher.connect(options, Map.of(), () -> {})) {
+            assertThat(
+                            watcher.read(
+                                            List.of(
+                                                    new DocumentName(
+                                                            "shop", "application.properties")),
+                                            SecuredNode.DEADLINE)
+                                    .get())
+                    .containsValue("a=1");
+        }
     }
 
     private Probe admin(String action, String method, String path, String json) {

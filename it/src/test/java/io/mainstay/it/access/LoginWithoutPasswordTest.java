@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -88,9 +89,16 @@ class LoginWithoutPasswordTest {
                     "rabbitmq-metrics",
                     "/metrics",
                     "dtm",
-                    "/api/dtmsvr/newGid");
+                    "/api/dtmsvr/newGid",
+                    "spring-config",
+                    "/shop/dev",
+                    "apollo",
+                    "/notifications/v2?appId=shop&notifications="
+                            + URLEncoder.encode(
+                                    "[{\"namespaceName\":\"a\",\"notificationId\":1}]",
+                                    StandardCharsets.UTF_8));
     private static final String ALL_PROTOCOLS =
-            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','dtm','seata']";
+            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','dtm','seata','spring-config','apollo']";
 
     @TempDir static Path directory;
 

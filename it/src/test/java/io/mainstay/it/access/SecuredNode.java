@@ -48,6 +48,8 @@ final class SecuredNode implements AutoCloseable {
         all.put("data.dir", directory.toString());
         all.put("journal.segment-bytes", "16MiB");
         all.put("peer.port", "0");
+        all.put("spring-config.enabled", "true");
+        all.put("apollo.enabled", "true");
         ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".port", "0"));

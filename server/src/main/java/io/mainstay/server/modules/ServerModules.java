@@ -6,6 +6,8 @@ import io.mainstay.coordination.service.CoordinationDomain;
 import io.mainstay.gateway.service.GatewayDomain;
 import io.mainstay.head.amqp.AmqpHeadFactory;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.config.apollo.ApolloHeadFactory;
+import io.mainstay.head.config.spring.SpringConfigHeadFactory;
 import io.mainstay.head.dtm.DtmGrpcHeadFactory;
 import io.mainstay.head.dtm.DtmHeadFactory;
 import io.mainstay.head.eureka.EurekaHeadFactory;
@@ -50,6 +52,8 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new HttpHeadFactory(),
                             new EurekaHeadFactory(),
                             new GrpcHeadFactory(),
+                            new SpringConfigHeadFactory(),
+                            new ApolloHeadFactory(),
                             new AmqpHeadFactory(),
                             new GatewayHeadFactory(),
                             new RabbitHeadFactory(),

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 
@@ -64,8 +65,9 @@ public final class GrpcTransport implements Transport {
         this.tls = tls;
     }
 
-    @Override
-    public Stream open(String address, Listener listener) {
+    /// @throws SSLException if the trusted certificates cannot be loaded
+    static NettyChannelBuilder channelBuilder(String address, Loop loop, @Nullable Tls tls)
+            throws SSLException {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(target(address))
                         .executor(loop::execute)
@@ -87,13 +89,29 @@ public final class GrpcTransport implements Transport {
                 }
                 builder.sslContext(ssl.build());
             } catch (SSLException | IllegalArgumentException e) {
-                loop.execute(
-                        () ->
-                                listener.ended(
-                                        true,
-                                        "Cannot load the trusted certificates: " + e.getMessage()));
-                return new NoOpStream();
+                throw new SSLException(
+                        "Cannot load the trusted certificates: " + e.getMessage(), e);
             }
+        }
+        return builder;
+    }
+
+    static Metadata headers(String authorization) {
+        Metadata headers = new Metadata();
+        if (!authorization.isEmpty()) {
+            headers.put(AUTHORIZATION, authorization);
+        }
+        return headers;
+    }
+
+    @Override
+    public Stream open(String address, Listener listener) {
+        NettyChannelBuilder builder;
+        try {
+            builder = channelBuilder(address, loop, tls);
+        } catch (SSLException e) {
+            loop.execute(() -> listener.ended(true, String.valueOf(e.getMessage())));
+            return new NoOpStream();
         }
         // Read before the channel is created, because the application's token supplier may throw.
         String header = credentials.header();
@@ -135,11 +153,7 @@ public final class GrpcTransport implements Transport {
         }
 
         void start(String header) {
-            Metadata headers = new Metadata();
-            if (!header.isEmpty()) {
-                headers.put(AUTHORIZATION, header);
-            }
-            call.start(this, headers);
+            call.start(this, headers(header));
             call.request(1);
         }
 
@@ -189,14 +203,14 @@ public final class GrpcTransport implements Transport {
         }
     }
 
-    private static boolean isRejection(Status status) {
+    static boolean isRejection(Status status) {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, UNIMPLEMENTED -> true;
             default -> false;
         };
     }
 
-    private static String errorMessage(Status status) {
+    static String errorMessage(Status status) {
         String text = status.getDescription();
         Throwable cause = status.getCause();
         while (cause != null && cause.getCause() != null) {

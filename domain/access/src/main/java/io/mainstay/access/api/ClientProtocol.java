@@ -23,7 +23,10 @@ public enum ClientProtocol implements NumberedEnum {
     DTM(9),
     SEATA(10),
     /// Nacos's API, over HTTP and gRPC.
-    NACOS(11);
+    NACOS(11),
+    /// Spring Cloud Config Server's API.
+    SPRING_CONFIG(12),
+    APOLLO(13);
 
     private final int number;
 

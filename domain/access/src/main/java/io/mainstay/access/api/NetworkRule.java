@@ -32,7 +32,7 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
         return switch (protocol) {
             // AMQP has no read-only access, because consuming removes messages.
             case AMQP -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
-            case SEATA -> List.of(Role.OPERATOR, Role.SERVICE);
+            case SEATA, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
             case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
             case HTTP, EUREKA, GRPC, KAFKA, ZOOKEEPER, DTM, NACOS ->
                     List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE);

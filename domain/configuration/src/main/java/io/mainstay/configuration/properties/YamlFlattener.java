@@ -53,7 +53,7 @@ public final class YamlFlattener {
 
     /// Like [#read], for a caller that binds the properties itself. Unlike in Spring, `on` and `404` are
     /// ordinary keys, an empty mapping is an empty value, a list at the root has no prefix, and unknown
-    /// tags are ignored.
+    /// tags are ignored. A value may begin with Maven's `@name@`.
     public static List<List<PropertyEntry>> readVerbatimKeys(String text, PropertyLimits limits)
             throws PropertyFileException {
         return read(text, true, limits);
@@ -69,7 +69,9 @@ public final class YamlFlattener {
                         // keep parsing time linear.
                         .setBufferSize(Math.max(1_024, text.length() / 16))
                         .build();
-        YamlFlattener file = new YamlFlattener(text.indexOf(MASK) < 0, hasVerbatimKeys, limits);
+        YamlFlattener file =
+                new YamlFlattener(
+                        hasVerbatimKeys && text.indexOf(MASK) < 0, hasVerbatimKeys, limits);
         String source =
                 file.masked ? MAVEN_TOKEN.matcher(text).replaceAll(String.valueOf(MASK)) : text;
         List<List<PropertyEntry>> documents = new ArrayList<>();

@@ -37,6 +37,7 @@ public final class GrpcHead implements Head {
     private GrpcHead(
             ProtocolTraffic traffic,
             ServerServiceDefinition service,
+            List<ServerServiceDefinition> otherServices,
             Handle ticker,
             OpenRegistryStreams openStreams) {
         this.server =
@@ -48,7 +49,8 @@ public final class GrpcHead implements Head {
                                 GrpcLimits.MAX_CALLS_PER_CONNECTION),
                         builder ->
                                 builder.addStreamTracerFactory(HelloSizeTracer.FACTORY)
-                                        .addService(service));
+                                        .addService(service)
+                                        .addServices(otherServices));
         this.ticker = ticker;
         this.openStreams = openStreams;
     }
@@ -66,7 +68,8 @@ public final class GrpcHead implements Head {
             ClientBalancer balancer,
             Authenticator authenticator,
             Platform platform,
-            ProtocolTraffic traffic)
+            ProtocolTraffic traffic,
+            ServerServiceDefinition... otherServices)
             throws PortUnavailableException {
         HelloTimeoutTracker pending = new HelloTimeoutTracker(platform.clock());
         OpenRegistryStreams openStreams = new OpenRegistryStreams();
@@ -111,6 +114,7 @@ public final class GrpcHead implements Head {
                         ServerServiceDefinition.builder(RegistryMethodDescriptor.SERVICE)
                                 .addMethod(RegistryMethodDescriptor.CONNECT, handler)
                                 .build(),
+                        List.of(otherServices),
                         ticker,
                         openStreams);
         head.listen(

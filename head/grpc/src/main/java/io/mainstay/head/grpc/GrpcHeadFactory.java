@@ -1,8 +1,10 @@
 package io.mainstay.head.grpc;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -76,7 +78,13 @@ public final class GrpcHeadFactory implements HeadFactory {
                         services.get(ClientBalancer.class),
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform(),
-                        context.traffic("grpc"));
+                        context.traffic("grpc"),
+                        // Documents are secrets: they need a login even if the port is open for the
+                        // registry.
+                        DocumentWatchCall.service(
+                                services.get(Documents.class),
+                                context.authenticator(ClientProtocol.GRPC),
+                                context.node().cluster()));
         if (TLS.isEnabled(context.settings())) {
             head.listen(
                     TLS.id(),

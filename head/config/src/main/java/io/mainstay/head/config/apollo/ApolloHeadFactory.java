@@ -1,0 +1,70 @@
+package io.mainstay.head.config.apollo;
+
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.configuration.api.Documents;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.config.ConfigListener;
+import io.mainstay.head.web.PublicUrl;
+import io.mainstay.platform.Clock;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// Starts the listener for Apollo's clients.
+public final class ApolloHeadFactory implements HeadFactory {
+    private static final HeadPort PORT =
+            new HeadPort(
+                    "apollo",
+                    8080,
+                    "Apollo's client API",
+                    HeadPort.Encryption.WITH_CERTIFICATE,
+                    false);
+    private static final String URLS = "apollo.advertised-urls";
+
+    @Override
+    public List<HeadPort> ports() {
+        return List.of(PORT);
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return List.of(
+                Setting.of(
+                        Setting.Type.LIST,
+                        URLS,
+                        "",
+                        "URLs of the apollo listeners of all nodes, such as http://node-1:8080, among which clients fail over. If empty, a client is sent to the address that it used."));
+    }
+
+    @Override
+    public List<SettingViolation> check(SettingValues values) {
+        try {
+            values.list(URLS).forEach(PublicUrl::parse);
+            return List.of();
+        } catch (IllegalArgumentException invalid) {
+            return List.of(new SettingViolation(URLS, URLS + ": " + invalid.getMessage()));
+        }
+    }
+
+    @Override
+    public Head start(HeadContext context) throws IOException {
+        Clock clock = context.platform().clock();
+        ApolloLongPolls polls = new ApolloLongPolls(context.services().get(Documents.class), clock);
+        ApolloCalls calls = new ApolloCalls(context.settings().list(URLS), polls, clock);
+        ConfigListener listener =
+                new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle);
+        listener.onClose(
+                context.platform()
+                                .threads()
+                                .every("apollo-polls", Duration.ofSeconds(1), polls::tick)
+                        ::close);
+        return listener;
+    }
+}

@@ -1,0 +1,239 @@
+package io.mainstay.head.config.spring;
+
+import io.mainstay.access.api.Principal;
+import io.mainstay.configuration.api.Document;
+import io.mainstay.configuration.api.DocumentClient;
+import io.mainstay.configuration.api.DocumentContent;
+import io.mainstay.configuration.api.DocumentKey;
+import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.head.config.ConfigCall;
+import io.mainstay.head.config.ConfigRequestException;
+import io.mainstay.head.config.ConfigResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Computes the response to one request from one view of the documents, on a worker thread.
+final class SpringConfigCalls {
+    private static final String WITH_ORIGINS = "application/vnd.spring-cloud.config-server.v2+json";
+    private static final String BINARY = "application/octet-stream";
+
+    /// Git's default branches, which clients often name.
+    private static final Set<String> DEFAULT_LABELS = Set.of("main", "master");
+
+    private final DocumentReader reader;
+    private final String namespace;
+    private final DocumentClient client;
+    private final SpringConfigPath path;
+    private final ExpansionBudget budget = new ExpansionBudget();
+
+    /// The revisions of the documents that were read.
+    private final List<Long> revisions = new ArrayList<>();
+
+    record EnvironmentJson(
+            String name,
+            List<String> profiles,
+            @Nullable String label,
+            @Nullable String version,
+            @Nullable String state,
+            List<PropertySourceJson> propertySources) {}
+
+    record PropertySourceJson(String name, Map<String, Object> source) {}
+
+    private SpringConfigCalls(
+            DocumentReader reader, String namespace, DocumentClient client, SpringConfigPath path) {
+        this.reader = reader;
+        this.namespace = namespace;
+        this.client = client;
+        this.path = path;
+    }
+
+    static void handle(ConfigCall call) {
+        call.authenticate(principal -> handle(call, principal));
+    }
+
+    private static void handle(ConfigCall call, Principal principal) {
+        boolean resolves =
+                switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
+                    case "", "true", "on", "yes", "1" -> true;
+                    case "false", "off", "no", "0" -> false;
+                    default ->
+                            throw new ConfigRequestException(
+                                    400, "resolvePlaceholders must be true or false");
+                };
+        SpringConfigPath path =
+                SpringConfigPath.parse(
+                        call.path(), call.request().params().contains("useDefaultLabel"));
+        String namespace = call.namespace(principal.home());
+        call.authorize(
+                principal,
+                new DocumentKey(
+                        namespace,
+                        Objects.requireNonNullElse(path.label(), DocumentKey.DEFAULT_GROUP),
+                        path.application()));
+        String tag = call.header("X-Mainstay-Tag");
+        DocumentClient client =
+                new DocumentClient(
+                        "spring-config",
+                        call.remoteAddress(),
+                        path.application(),
+                        tag.isEmpty() ? Map.of() : Map.of(DocumentClient.TAG_LABEL, tag));
+        String accept = call.header("Accept");
+        call.read(
+                reader ->
+                        call.render(
+                                () ->
+                                        new SpringConfigCalls(reader, namespace, client, path)
+                                                .respond(accept, resolves)));
+    }
+
+    private ConfigResponse respond(String accept, boolean resolves) {
+        if (path.format() == SpringConfigPath.Format.FILE) {
+            return file(accept.startsWith(BINARY), resolves);
+        }
+        List<FlatPropertySource> sources = sources();
+        // A client tries its next label after a 404.
+        if (revisions.isEmpty()
+                && (!reader.isCurrent()
+                        || labels().stream().noneMatch(SpringConfigCalls::isDefault))) {
+            throw ConfigRequestException.notFound(
+                    reader,
+                    "No documents for application '%s' in group '%s'"
+                            .formatted(path.application(), path.label()));
+        }
+        if (path.format() == SpringConfigPath.Format.ENVIRONMENT) {
+            return environment(sources, accept.contains(WITH_ORIGINS));
+        }
+        Map<String, Object> merged = MergedProperties.merge(sources);
+        if (resolves) {
+            LenientPlaceholders placeholders = new LenientPlaceholders(sources, budget);
+            merged.replaceAll(
+                    (_, value) ->
+                            value instanceof String text ? placeholders.resolve(text) : value);
+        }
+        return switch (path.format()) {
+            case JSON -> ConfigResponse.json(MergedProperties.nest(merged, budget));
+            case YAML ->
+                    ConfigResponse.text(
+                            BlockYamlWriter.write(MergedProperties.nest(merged, budget), budget));
+            default ->
+                    ConfigResponse.text(
+                            merged.entrySet().stream()
+                                    .map(entry -> entry.getKey() + ": " + entry.getValue())
+                                    .collect(Collectors.joining("\n")));
+        };
+    }
+
+    /// Returns the labels, highest precedence first.
+    private List<String> labels() {
+        return SpringConfigPath.names(
+                        Objects.requireNonNullElse(path.label(), DocumentKey.DEFAULT_GROUP))
+                .reversed();
+    }
+
+    private static boolean isDefault(String label) {
+        return label.equals(DocumentKey.DEFAULT_GROUP) || DEFAULT_LABELS.contains(label);
+    }
+
+    private @Nullable DocumentContent find(String label, String name) {
+        budget.charge(name.length());
+        Document document = reader.resolve(new DocumentKey(namespace, label, name), client);
+        if (document == null) {
+            return DEFAULT_LABELS.contains(label) ? find(DocumentKey.DEFAULT_GROUP, name) : null;
+        }
+        revisions.add(document.revision());
+        return document.content();
+    }
+
+    private List<FlatPropertySource> sources() {
+        List<FlatPropertySource> sources = new ArrayList<>();
+        for (String label : labels()) {
+            sources.addAll(
+                    new EnvironmentLoader(name -> find(label, name), budget)
+                            .load(
+                                    SpringConfigPath.names("application," + path.application()),
+                                    SpringConfigPath.names(path.profile())));
+        }
+        return sources;
+    }
+
+    private ConfigResponse environment(List<FlatPropertySource> sources, boolean withOrigins) {
+        List<PropertySourceJson> listed = new ArrayList<>();
+        Set<String> names = new HashSet<>();
+        for (FlatPropertySource source : sources) {
+            Map<String, Object> values = new LinkedHashMap<>();
+            source.entries()
+                    .forEach(
+                            (key, entry) ->
+                                    values.put(
+                                            key,
+                                            withOrigins
+                                                    ? Map.of(
+                                                            "value",
+                                                            entry.typedValue(),
+                                                            "origin",
+                                                            "line " + entry.line())
+                                                    : entry.typedValue()));
+            // A client takes a name with "-dev" for a source of that profile, so the name omits the
+            // namespace and the group. It keeps only one source of each name.
+            String name =
+                    names.add(source.name()) ? source.name() : source.name() + " #" + listed.size();
+            listed.add(new PropertySourceJson(name, values));
+        }
+        // The sum also changes when an older document is removed.
+        String version =
+                revisions.isEmpty()
+                        ? null
+                        : Collections.max(revisions)
+                                + "-"
+                                + revisions.stream().mapToLong(Long::longValue).sum();
+        String label = path.label();
+        ConfigResponse json =
+                ConfigResponse.json(
+                        new EnvironmentJson(
+                                path.application(),
+                                List.of(path.profile()),
+                                label == null ? null : label.replace("(_)", "/"),
+                                version,
+                                null,
+                                listed));
+        return withOrigins ? new ConfigResponse(WITH_ORIGINS, json.body()) : json;
+    }
+
+    private ConfigResponse file(boolean isBinary, boolean resolves) {
+        String file = path.file().replace("(_)", ":");
+        List<String> profiles = SpringConfigPath.names(path.profile() + ",default");
+        for (String label : labels()) {
+            for (String profile : profiles) {
+                DocumentContent content =
+                        find(
+                                label,
+                                profile.equals("default")
+                                        ? file
+                                        : EnvironmentLoader.withProfile(file, profile));
+                if (content != null && isBinary) {
+                    return new ConfigResponse(BINARY, content.bytes());
+                }
+                if (content != null) {
+                    return ConfigResponse.text(
+                            resolves
+                                    ? new LenientPlaceholders(sources(), budget)
+                                            .resolve(content.text())
+                                    : content.text());
+                }
+            }
+        }
+        throw ConfigRequestException.notFound(
+                reader, "Document '%s' does not exist".formatted(file));
+    }
+}
