@@ -33,6 +33,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class SegmentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
+    /// A new file also needs metadata blocks, so a full file system may report some free space.
+    private static final long FILE_SYSTEM_OVERHEAD_BYTES = 1 << 20;
+
     private final SegmentStores node;
     private final SegmentDirectory directory;
     private final Set<SegmentBatch> batches = ConcurrentHashMap.newKeySet();
@@ -300,7 +303,8 @@ public final class SegmentStore {
         try {
             directory.prepareManifest(changed);
         } catch (IOException e) {
-            if (empty.isEmpty() || directory.disk().usableBytes() >= changed.encode().remaining()) {
+            long needed = changed.encode().remaining() + FILE_SYSTEM_OVERHEAD_BYTES;
+            if (empty.isEmpty() || directory.disk().usableBytes() >= needed) {
                 throw e;
             }
             for (SealedSegment segment : segments().stream().filter(empty::contains).toList()) {

@@ -74,6 +74,33 @@ class SegmentStoreTest {
     }
 
     @Test
+    void fullDiskThatReportsFreeBlocksLosesOnlySegmentsWithoutLivePayloads() throws IOException {
+        SimDisk disk = new SimDisk(1 << 20);
+        SegmentStore store =
+                open(
+                        new ForwardingDisk(disk) {
+                            @Override
+                            public long usableBytes() throws IOException {
+                                return super.usableBytes() + (20 << 10);
+                            }
+                        });
+        store.append(batch(store, 0, 4_000), 0, 4_000);
+        List<SealedSegment> old = store.segments();
+        store.append(batch(store, 4_000, 4_100), 4_000, 4_100);
+        SegmentBatch compacted = batch(store, 0, 100);
+        disk.setUsedByOthers(disk.usableBytes());
+
+        assertThatThrownBy(() -> store.replace(old, compacted)).isInstanceOf(IOException.class);
+        assertThat(store.read(0, BYTES)).isEqualTo(payload(0));
+
+        store.replace(old, batch(store, 0, 0));
+        disk.powerCut(new SplittableRandom(1));
+        SegmentStore reopened = open(disk);
+        assertThat(reopened.segments()).hasSize(1);
+        assertThat(reopened.read(4_000, BYTES)).isEqualTo(payload(4_000));
+    }
+
+    @Test
     void powerCutAtEveryStepKeepsWhatWasCommittedOrSeen() throws IOException {
         for (int seed = 0; seed < 1_000; seed++) {
             SimDisk disk = new SimDisk(1 << 20);
