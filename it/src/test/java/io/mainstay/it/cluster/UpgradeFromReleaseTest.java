@@ -26,11 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Rolls three nodes from the last release to this commit, with load on AMQP, Kafka, ZooKeeper, the
 /// registry and sagas. One node is rolled back on the way. The load continues after `finalize`.
@@ -138,6 +143,43 @@ class UpgradeFromReleaseTest {
             }
             assertThat(TestHttp.get(second.httpUrl() + records).body()).contains("forwarded");
         }
+    }
+
+    @Test
+    void releaseReadsSnapshotsWrittenBeforeFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(2)) {
+            NodeProcess leader = cluster.node(1);
+            assertThat(leader.terminate()).isTrue();
+            Set<Path> earlier = snapshotManifests();
+            leader.restart(JavaProcess.sameClasspath());
+            fillSingleReplicaQueue(leader, "orders");
+            Conditions.await(
+                    "new snapshots",
+                    Workload.DEADLINE,
+                    () -> Collections.disjoint(earlier, snapshotManifests()));
+
+            assertThat(leader.terminate()).isTrue();
+            leader.restart(releasedClasspath);
+            try (var connection = CrossGroupLoad.connect(leader)) {
+                assertThat(connection.createChannel().basicGet("orders", true)).isNotNull();
+            }
+        }
+    }
+
+    /// Lists the first node's snapshots of one raft group of each durable kind.
+    private Set<Path> snapshotManifests() throws IOException {
+        Set<Path> manifests = new HashSet<>();
+        try (var groups =
+                Files.newDirectoryStream(
+                        directory.resolve("n1/data/snapshots"), "{0,1,10001,3????}")) {
+            for (Path group : groups) {
+                try (var files = Files.newDirectoryStream(group, "*.manifest")) {
+                    files.forEach(manifests::add);
+                }
+            }
+        }
+        assertThat(manifests).isNotEmpty();
+        return manifests;
     }
 
     private TestCluster<NodeProcess> startReleased(int nodes) throws Exception {
