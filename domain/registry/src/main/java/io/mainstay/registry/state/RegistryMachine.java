@@ -108,6 +108,14 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
 
     private ChangeOutcome register(long offset, long timeMs, InstanceRegistration registration) {
         RegisteredInstance before = find(registration.key());
+        if (before != null
+                && before.lease().isPersistent()
+                && !registration.lease().isPersistent()) {
+            // The proposer may not have seen it yet. The new lease would expire and remove it.
+            return new Rejected(
+                    Reason.INVALID,
+                    "Instance %s is persistent; deregister it first.".formatted(before.key()));
+        }
         RegisteredInstance after =
                 InstanceTransitions.register(before, registration, offset, timeMs);
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);

@@ -60,6 +60,17 @@ class PersistentStateTest {
     }
 
     @Test
+    void leasedRegistrationDoesNotReplaceAPersistentInstance() {
+        apply(new RegistryCommand.Register(PERSISTENT));
+        assertThat(apply(new RegistryCommand.Register(LEASED)))
+                .isInstanceOf(ChangeOutcome.Rejected.class);
+        assertThat(leases.persistent()).containsExactly(KEY);
+        apply(new RegistryCommand.Cancel(KEY));
+        assertThat(apply(new RegistryCommand.Register(LEASED)))
+                .isInstanceOf(ChangeOutcome.Done.class);
+    }
+
+    @Test
     void overridesSurviveARegistrationAndRevealTheOwnersValuesWhenRemoved() {
         apply(new RegistryCommand.Register(LEASED));
         InstanceOverrides none = InstanceOverrides.of(instance());
