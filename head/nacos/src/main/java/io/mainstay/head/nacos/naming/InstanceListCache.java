@@ -56,6 +56,12 @@ final class InstanceListCache {
         return slotOf(query).current();
     }
 
+    /// Returns the timestamp of a changed list. The Go and Python clients also ignore a list whose
+    /// timestamp equals that of their last one.
+    static long nextTimestamp(long previousMs, long nowMs) {
+        return Math.max(nowMs, previousMs + 1);
+    }
+
     private Slot slotOf(InstanceQuery query) {
         if (chars.get() > MAX_CHARS) {
             chars.set(0);
@@ -68,7 +74,7 @@ final class InstanceListCache {
         private final InstanceQuery query;
         private final ServiceName name;
 
-        // Guarded by this, so that a later revision never gets an earlier timestamp.
+        // Guarded by this, so that a later revision always gets a later timestamp.
         private @Nullable EncodedInstanceList list;
         private WeakReference<@Nullable ServiceInstancesView> source = new WeakReference<>(null);
 
@@ -87,7 +93,7 @@ final class InstanceListCache {
                         EncodedInstanceList.encode(
                                 query,
                                 catalog,
-                                result == null ? timeMs : Math.max(timeMs, result.timeMs()));
+                                result == null ? timeMs : nextTimestamp(result.timeMs(), timeMs));
                 source = new WeakReference<>(view);
                 chars.addAndGet(result.hosts().length() - before);
             } else if (timeMs - result.timeMs() >= TIMESTAMP_STEP_MS) {
