@@ -225,6 +225,20 @@ class NacosNamingClientsTest {
         assertThat(api.ok("PUT /v1/ns/instance/beat" + target)).contains("20404");
     }
 
+    @Test
+    void heartbeatWithoutAClusterRenewsTheInstanceAtItsAddress() throws Exception {
+        String target = " serviceName=scripted port=1 ip=" + IP;
+        String beat = "PUT /v1/ns/instance/beat" + target;
+        api.ok(
+                "POST /v1/ns/instance"
+                        + target
+                        + " clusterName=east metadata=preserved.heart.beat.timeout=300000,preserved.ip.delete.timeout=300000");
+        assertThat(api.ok(beat)).contains("10200");
+        assertThat(api.ok(beat + " beat={'ip':'" + IP + "','port':1}")).contains("10200");
+        assertThat(api.ports("scripted")).containsExactly(1);
+        assertThat(api.ok(beat + " clusterName=DEFAULT")).contains("20404");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -7,7 +7,6 @@ import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosJson;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -106,6 +105,7 @@ record InstanceHttpHandler(
                 call,
                 NamingCalls.service(call, Action.WRITE),
                 NacosInstanceAddress.parse(call.fields()),
+                NacosInstanceAddress.hasCluster(call.fields()),
                 _ -> NamingCalls.ok(call),
                 () ->
                         call.result(
@@ -124,6 +124,7 @@ record InstanceHttpHandler(
                     call,
                     service,
                     NacosInstanceAddress.parse(call.fields()),
+                    NacosInstanceAddress.hasCluster(call.fields()),
                     renewed,
                     () ->
                             respondToHeartbeat(
@@ -132,18 +133,19 @@ record InstanceHttpHandler(
         }
         NacosFields json = NacosFields.parse(call.fields().string("beat"));
         NacosInstance beat = NacosInstance.parseJson(json);
+        NacosFields clusterSource = json.string("cluster").isEmpty() ? call.fields() : json;
         NacosInstanceAddress address =
                 new NacosInstanceAddress(
                         beat.address().ip(),
                         beat.address().port(),
-                        NacosInstanceAddress.parseCluster(
-                                json.string("cluster").isEmpty() ? call.fields() : json));
+                        NacosInstanceAddress.parseCluster(clusterSource));
         NacosInstance instance =
                 new NacosInstance(address, "", beat.weight(), true, true, true, beat.metadata());
         renew(
                 call,
                 service,
                 address,
+                NacosInstanceAddress.hasCluster(clusterSource),
                 renewed,
                 () ->
                         unconnected.register(
@@ -160,9 +162,9 @@ record InstanceHttpHandler(
             NacosHttpCall call,
             NacosServiceName service,
             NacosInstanceAddress address,
+            boolean hasCluster,
             Consumer<LeaseTerms> renewed,
             Runnable notFound) {
-        InstanceKey key = address.keyIn(service);
         Consumer<RegisteredInstance> onRenewed =
                 instance -> {
                     if (instance.declared() == ServiceInstanceStatus.DOWN
@@ -177,7 +179,7 @@ record InstanceHttpHandler(
                     renewed.accept(instance.lease());
                 };
         unconnected
-                .renew(key, origin(call))
+                .renew(service, address, hasCluster, origin(call))
                 .filter(_ -> catalog.isRecent(service))
                 .ifPresentOrElse(
                         onRenewed,
@@ -187,7 +189,11 @@ record InstanceHttpHandler(
                                         service,
                                         () ->
                                                 unconnected
-                                                        .renew(key, origin(call))
+                                                        .renew(
+                                                                service,
+                                                                address,
+                                                                hasCluster,
+                                                                origin(call))
                                                         .ifPresentOrElse(onRenewed, notFound)));
     }
 

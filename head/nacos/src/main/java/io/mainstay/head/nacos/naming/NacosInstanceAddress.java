@@ -18,6 +18,10 @@ public record NacosInstanceAddress(String ip, int port, String cluster) {
                 fields.required("ip"), fields.integer("port", 0), parseCluster(fields));
     }
 
+    static boolean hasCluster(NacosFields fields) {
+        return !fields.string("clusterName", fields.string("cluster")).isEmpty();
+    }
+
     static String parseCluster(NacosFields fields) {
         String cluster = fields.string("clusterName", fields.string("cluster", DEFAULT_CLUSTER));
         if (!CLUSTER.matcher(cluster).matches()) {

@@ -12,6 +12,7 @@ import io.mainstay.registry.session.ChangeOutcomeCombiner;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Registers the instances that no connection owns: persistent ones, and those with HTTP heartbeats.
 record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalog) {
@@ -46,15 +47,8 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
                 call,
                 service,
                 () -> {
-                    Optional<RegisteredInstance> exact = registry.instance(address.keyIn(service));
                     List<InstanceKey> keys =
-                            (exact.isPresent() ? exact.stream() : catalog.instances(service))
-                                    .filter(
-                                            instance ->
-                                                    isUnconnected(instance, isPersistent)
-                                                            && instance.ip().equals(address.ip())
-                                                            && instance.port().number()
-                                                                    == address.port())
+                            find(service, address, false, isPersistent)
                                     .map(RegisteredInstance::key)
                                     .toList();
                     ChangeOutcomeCombiner.forEach(
@@ -63,12 +57,33 @@ record UnconnectedInstances(ServiceRegistry registry, NacosServiceCatalog catalo
     }
 
     /// Returns the instance if its lease was renewed.
-    Optional<RegisteredInstance> renew(InstanceKey key, ClientOrigin origin) {
-        return registry.instance(key)
+    ///
+    /// @param hasCluster whether the heartbeat names a cluster; if not, any cluster matches
+    Optional<RegisteredInstance> renew(
+            NacosServiceName service,
+            NacosInstanceAddress address,
+            boolean hasCluster,
+            ClientOrigin origin) {
+        return find(service, address, hasCluster, false)
+                .findFirst()
                 .filter(
                         instance ->
-                                isUnconnected(instance, false)
-                                        && registry.renew(key, 0, origin) == RenewOutcome.RENEWED);
+                                registry.renew(instance.key(), 0, origin) == RenewOutcome.RENEWED);
+    }
+
+    /// Returns the instance in the address's cluster, or else, unless `isExact`, those in others.
+    private Stream<RegisteredInstance> find(
+            NacosServiceName service,
+            NacosInstanceAddress address,
+            boolean isExact,
+            boolean isPersistent) {
+        Optional<RegisteredInstance> exact = registry.instance(address.keyIn(service));
+        return (isExact || exact.isPresent() ? exact.stream() : catalog.instances(service))
+                .filter(
+                        instance ->
+                                isUnconnected(instance, isPersistent)
+                                        && instance.ip().equals(address.ip())
+                                        && instance.port().number() == address.port());
     }
 
     private static boolean isUnconnected(RegisteredInstance instance, boolean isPersistent) {
