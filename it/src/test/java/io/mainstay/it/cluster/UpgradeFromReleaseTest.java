@@ -12,6 +12,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -180,6 +181,37 @@ class UpgradeFromReleaseTest {
         }
         assertThat(manifests).isNotEmpty();
         return manifests;
+    }
+
+    @Test
+    void onlyEphemeralNacosInstancesAreAcceptedBeforeFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(3)) {
+            awaitThreeDataNodes(cluster);
+            upgrade(cluster, 1);
+            NamingApi api = new NamingApi(cluster.node(1).nacosAddress());
+            String instance =
+                    " /v1/ns/instance serviceName=web ip="
+                            + NamingApi.IP
+                            + " metadata=preserved.heart.beat.timeout=300000,preserved.ip.delete.timeout=300000 port=";
+            NamingApi.await(
+                    "a registration", () -> api.call("POST" + instance + 1).status() == 200);
+            for (String request :
+                    List.of(
+                            "POST" + instance + "2 ephemeral=false",
+                            "PUT" + instance + "1 weight=2",
+                            "PUT /v1/ns/service serviceName=web")) {
+                NamingApi.await(
+                        "a rejection of " + request,
+                        () -> api.call(request).body().contains("finalize"));
+            }
+            NamingApi.await(
+                    "a registration", () -> api.call("POST" + instance + 3).status() == 200);
+            assertThat(api.ports("web")).containsExactly(1, 3);
+            String released = cluster.node(2).httpUrl() + "/api/v1/registry/services/WEB";
+            NamingApi.await(
+                    "the instance on a released node",
+                    () -> TestHttp.get(released).body().contains("#3#"));
+        }
     }
 
     private TestCluster<NodeProcess> startReleased(int nodes) throws Exception {
