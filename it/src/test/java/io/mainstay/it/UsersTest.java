@@ -246,6 +246,7 @@ class UsersTest {
                         "kafka.port=0",
                         "-X",
                         "seata.port=0",
+                        "-X",
                         "nacos.port=0");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err())
