@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 public interface Documents {
     DocumentPermissions permissions();
 
+    DocumentImportPermit importPermit();
+
     /// Provides a view that includes every acknowledged write, or this node's last state if it cannot
     /// reach a majority. Calls one callback once: immediately if it need not wait, else on `executor`.
     ///

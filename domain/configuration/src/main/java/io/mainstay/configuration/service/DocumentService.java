@@ -4,6 +4,7 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentDraft;
+import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentListener;
 import io.mainstay.configuration.api.DocumentOutcome;
@@ -67,6 +68,7 @@ final class DocumentService implements Documents {
     private final DocumentListenerTable listeners;
     private final ListenerReporter reporter;
     private final DocumentMonitor monitor;
+    private final DocumentImportPermit importPermit = new DocumentImportPermit();
     private final AtomicBoolean isProbing = new AtomicBoolean();
 
     DocumentService(
@@ -104,6 +106,11 @@ final class DocumentService implements Documents {
     @Override
     public DocumentPermissions permissions() {
         return policy.permissions();
+    }
+
+    @Override
+    public DocumentImportPermit importPermit() {
+        return importPermit;
     }
 
     @Override

@@ -2,9 +2,12 @@ package io.mainstay.head.http.documents;
 
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentArchive;
+import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentDraft;
+import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentMetadata;
+import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.DocumentTypes;
 import io.mainstay.configuration.api.Precondition;
@@ -15,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Exports and imports the documents of a namespace as a zip file in Nacos's format.
@@ -24,6 +28,9 @@ final class DocumentArchiveCalls {
 
     /// @param drafts conditional on the revisions that were compared, so `result` is exact if they apply
     private record ImportPlan(List<DocumentDraft> drafts, ImportedDocumentsJson result) {}
+
+    private record ImportOptions(
+            String onConflict, boolean isDryRun, boolean skipsCheck, DocumentAuthor author) {}
 
     private DocumentArchiveCalls() {}
 
@@ -50,29 +57,34 @@ final class DocumentArchiveCalls {
     }
 
     static void importZip(DocumentRequest request) throws BadRequestException {
-        String policy = request.choice("onConflict", "abort", "skip", "overwrite");
-        boolean isDryRun = request.flag("dryRun");
-        boolean skipsCheck = request.flag("skipCheck");
+        var options =
+                new ImportOptions(
+                        request.choice("onConflict", "abort", "skip", "overwrite"),
+                        request.flag("dryRun"),
+                        request.flag("skipCheck"),
+                        request.author());
         RequestBodyReader.read(
                 request.admin().http(),
                 DocumentArchive.MAX_ZIP_BYTES,
-                zip ->
-                        request.readCurrent(
-                                reader ->
-                                        request.offLoop(
-                                                () ->
-                                                        plan(
-                                                                DocumentArchive.read(
-                                                                        zip, request.namespace()),
-                                                                reader,
-                                                                policy.equals("overwrite"),
-                                                                skipsCheck),
-                                                plan ->
-                                                        apply(
-                                                                request,
-                                                                plan,
-                                                                policy.equals("abort"),
-                                                                isDryRun))));
+                zip -> request.readCurrent(reader -> startImport(request, options, zip, reader)));
+    }
+
+    private static void startImport(
+            DocumentRequest request, ImportOptions options, byte[] zip, DocumentReader reader) {
+        DocumentImportPermit permit = request.documents().importPermit();
+        if (!permit.tryAcquire()) {
+            request.respondUnavailable(DocumentImportPermit.BUSY);
+            return;
+        }
+        request.offLoop(
+                () ->
+                        plan(
+                                DocumentArchive.read(zip, request.namespace()),
+                                reader,
+                                options.onConflict().equals("overwrite"),
+                                options.skipsCheck()),
+                plan -> apply(request, plan, options, permit),
+                permit::release);
     }
 
     private static ImportPlan plan(
@@ -118,10 +130,13 @@ final class DocumentArchiveCalls {
     }
 
     private static void apply(
-            DocumentRequest request, ImportPlan plan, boolean abortsOnConflict, boolean isDryRun)
-            throws BadRequestException {
+            DocumentRequest request,
+            ImportPlan plan,
+            ImportOptions options,
+            DocumentImportPermit permit) {
         List<String> conflicts = plan.result().skipped();
-        if (abortsOnConflict && !conflicts.isEmpty()) {
+        if (options.onConflict().equals("abort") && !conflicts.isEmpty()) {
+            permit.release();
             request.admin()
                     .respondError(
                             409,
@@ -133,20 +148,26 @@ final class DocumentArchiveCalls {
                                                     .limit(MAX_NAMED_CONFLICTS)
                                                     .collect(Collectors.joining(", "))),
                             "skipping or overwriting them");
-        } else if (isDryRun || plan.drafts().isEmpty()) {
+        } else if (options.isDryRun() || plan.drafts().isEmpty()) {
+            permit.release();
             request.admin().respond(200, plan.result());
         } else {
+            Consumer<DocumentOutcome> responder =
+                    request.auditedResponder(
+                            "import of "
+                                    + plan.drafts().size()
+                                    + " documents"
+                                    + AdminAuditLog.namespaceSuffix(request.namespace()),
+                            _ -> plan.result());
             request.documents()
                     .publishAll(
                             plan.drafts(),
                             false,
-                            request.author(),
-                            request.auditedResponder(
-                                    "import of "
-                                            + plan.drafts().size()
-                                            + " documents"
-                                            + AdminAuditLog.namespaceSuffix(request.namespace()),
-                                    _ -> plan.result()));
+                            options.author(),
+                            outcome -> {
+                                permit.release();
+                                responder.accept(outcome);
+                            });
         }
     }
 }

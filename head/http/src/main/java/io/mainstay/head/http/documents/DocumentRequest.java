@@ -120,11 +120,17 @@ record DocumentRequest(AdminRequest admin, Documents documents, String namespace
 
     /// Runs `work` on a worker thread, and `then` on the event loop.
     <T> void offLoop(Callable<T> work, Step<T> then) {
+        offLoop(work, then, () -> {});
+    }
+
+    /// @param onFailure runs before the error response if `work` fails
+    <T> void offLoop(Callable<T> work, Step<T> then, Runnable onFailure) {
         Vertx.currentContext()
                 .executeBlocking(work, true)
                 .onSuccess(value -> run(then, value))
                 .onFailure(
                         failure -> {
+                            onFailure.run();
                             switch (failure) {
                                 case BadRequestException invalid -> admin.reject(invalid);
                                 case DocumentArchive.InvalidException invalid ->
@@ -155,7 +161,7 @@ record DocumentRequest(AdminRequest admin, Documents documents, String namespace
         }
     }
 
-    private void respondUnavailable(String message) {
+    void respondUnavailable(String message) {
         admin.respondError(503, "UNAVAILABLE", message, "a retry of the same request");
     }
 

@@ -6,6 +6,9 @@ import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.head.http.router.BadRequestException;
 
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+
 /// Previews, publishes, rolls back and removes documents.
 final class DocumentWriteCalls {
 
@@ -14,7 +17,29 @@ final class DocumentWriteCalls {
 
     private static final int TITLE_BODY_BYTES = 16 << 10;
 
+    /// Bounds the contents that wait for a syntax check or a diff. Static, like the heap.
+    private static final Semaphore PENDING_BYTES = new Semaphore(16 << 20);
+
     private DocumentWriteCalls() {}
+
+    private static <T> void checkOffLoop(
+            DocumentRequest request,
+            DocumentEdit edit,
+            Callable<T> check,
+            DocumentRequest.Step<T> then) {
+        int bytes = edit.draft().content().size();
+        if (!PENDING_BYTES.tryAcquire(bytes)) {
+            request.respondUnavailable("too many documents are waiting for their syntax check");
+            return;
+        }
+        request.<T>offLoop(
+                check,
+                result -> {
+                    PENDING_BYTES.release(bytes);
+                    then.run(result);
+                },
+                () -> PENDING_BYTES.release(bytes));
+    }
 
     private static void readEdit(DocumentRequest request, DocumentRequest.Step<DocumentEdit> then) {
         request.admin()
@@ -35,7 +60,9 @@ final class DocumentWriteCalls {
         readEdit(
                 request,
                 edit ->
-                        request.offLoop(
+                        checkOffLoop(
+                                request,
+                                edit,
                                 () ->
                                         new DocumentPreviewJson(
                                                 edit.revision(),
@@ -52,7 +79,9 @@ final class DocumentWriteCalls {
         readEdit(
                 request,
                 edit ->
-                        request.offLoop(
+                        checkOffLoop(
+                                request,
+                                edit,
                                 () ->
                                         skipsCheck
                                                 ? edit.draft()

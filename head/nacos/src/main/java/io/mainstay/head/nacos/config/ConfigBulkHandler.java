@@ -7,6 +7,7 @@ import io.mainstay.access.api.ResourceType;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentArchive;
 import io.mainstay.configuration.api.DocumentDraft;
+import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
@@ -26,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -120,7 +122,7 @@ final class ConfigBulkHandler {
 
     void importArchive(NacosHttpCall call) {
         String namespace = authorizedNamespace(call, Action.OPERATE);
-        operations.scan(
+        importAll(
                 call,
                 _ -> {
                     try {
@@ -128,14 +130,13 @@ final class ConfigBulkHandler {
                     } catch (DocumentArchive.InvalidException invalid) {
                         throw NacosException.invalid("Invalid 'file': " + invalid.getMessage());
                     }
-                },
-                drafts -> publishAll(call, drafts));
+                });
     }
 
     void cloneByIds(NacosHttpCall call) {
         String namespace = authorizedNamespace(call, Action.OPERATE);
         List<NacosFields> items = NacosFields.parseArray(call.upload());
-        operations.scan(
+        importAll(
                 call,
                 reader -> {
                     Map<String, Document> sources =
@@ -146,8 +147,7 @@ final class ConfigBulkHandler {
                     return items.stream()
                             .map(item -> copy(sources.get(sourceId(item)), namespace, item))
                             .toList();
-                },
-                drafts -> publishAll(call, drafts));
+                });
     }
 
     private static String sourceId(NacosFields item) {
@@ -213,36 +213,60 @@ final class ConfigBulkHandler {
         }
     }
 
-    private void publishAll(NacosHttpCall call, List<DocumentDraft> drafts) {
+    /// @param source runs on a worker thread
+    private void importAll(
+            NacosHttpCall call, Function<DocumentReader, List<DocumentDraft>> source) {
         Policy policy = policy(call.fields());
-        List<DocumentKey> keys =
-                drafts.stream().map(draft -> operations.authorizeWrite(call, draft.key())).toList();
-        Precondition precondition =
-                policy == Policy.OVERWRITE ? Precondition.NONE : Precondition.ABSENT;
-        operations.readCurrent(
+        DocumentImportPermit permit = operations.documents().importPermit();
+        operations.<Runnable>scan(
                 call,
                 reader -> {
-                    List<DocumentKey> existing =
-                            keys.stream().filter(key -> reader.find(key) != null).toList();
-                    if (policy == Policy.ABORT && !existing.isEmpty()) {
-                        respondImported(
-                                call,
-                                0,
-                                keys.stream().filter(key -> reader.find(key) == null).toList(),
-                                existing);
-                        return;
+                    if (!permit.tryAcquire()) {
+                        throw NacosException.unavailable(DocumentImportPermit.BUSY);
                     }
-                    operations
-                            .documents()
-                            .publishAll(
-                                    drafts.stream()
-                                            .map(draft -> draft.withPrecondition(precondition))
-                                            .toList(),
-                                    policy == Policy.SKIP,
-                                    ConfigOperations.author(call, call.fields()),
-                                    ConfigOperations.whenDone(
-                                            call, done -> onImported(call, keys, done)));
-                });
+                    try {
+                        List<DocumentDraft> drafts = source.apply(reader);
+                        drafts.forEach(draft -> operations.authorizeWrite(call, draft.key()));
+                        return () -> publishAll(call, policy, reader, drafts, permit);
+                    } catch (RuntimeException rejected) {
+                        permit.release();
+                        throw rejected;
+                    }
+                },
+                Runnable::run);
+    }
+
+    private void publishAll(
+            NacosHttpCall call,
+            Policy policy,
+            DocumentReader reader,
+            List<DocumentDraft> drafts,
+            DocumentImportPermit permit) {
+        List<DocumentKey> keys = drafts.stream().map(DocumentDraft::key).toList();
+        List<DocumentKey> existing = keys.stream().filter(key -> reader.find(key) != null).toList();
+        if (policy == Policy.ABORT && !existing.isEmpty()) {
+            permit.release();
+            respondImported(
+                    call,
+                    0,
+                    keys.stream().filter(key -> reader.find(key) == null).toList(),
+                    existing);
+            return;
+        }
+        Precondition precondition =
+                policy == Policy.OVERWRITE ? Precondition.NONE : Precondition.ABSENT;
+        Consumer<DocumentOutcome> responder =
+                ConfigOperations.whenDone(call, done -> onImported(call, keys, done));
+        operations
+                .documents()
+                .publishAll(
+                        drafts.stream().map(draft -> draft.withPrecondition(precondition)).toList(),
+                        policy == Policy.SKIP,
+                        ConfigOperations.author(call, call.fields()),
+                        outcome -> {
+                            permit.release();
+                            responder.accept(outcome);
+                        });
     }
 
     private static Policy policy(NacosFields fields) {
