@@ -18,7 +18,8 @@ export const documentApi = {
   publish: (id: DocumentId, draft: schema.DocumentDraft, ifRevision: number) => call<void>("PUT", `${path(id)}?skipCheck=true&ifRevision=${ifRevision}`, draft),
   remove: (id: DocumentId, ifRevision: number) => call<void>("DELETE", `${path(id)}?ifRevision=${ifRevision}`),
   rollBack: (to: schema.DocumentVersion, ifRevision: number) => call<void>("POST", `${path(to)}/versions/${to.revision}?ifRevision=${ifRevision}`),
-  promote: (version: schema.DocumentVersion) => call<void>("POST", `${path(version)}/gray/${name(version.gray!.name)}/promote?ifRevision=${version.revision}`),
+  promote: (version: schema.DocumentVersion, mainRevision: number) =>
+    call<void>("POST", `${path(version)}/gray/${name(version.gray!.name)}/promote?ifRevision=${Math.max(version.revision, mainRevision)}`),
   endGray: (version: schema.DocumentVersion) => call<void>("DELETE", `${path(version)}/gray/${name(version.gray!.name)}`),
   exportZip: (group: string) => download("document-archive?group=" + name(group)),
   importZip: (zip: File, onConflict: string, skipCheck: boolean, dryRun: boolean) =>

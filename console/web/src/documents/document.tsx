@@ -114,7 +114,7 @@ function ActionDialog({ kind, version, mainRevision, close }: Action & { close: 
       return <DocumentEditor base={version} isGray={kind === "gray"} close={close} />;
     case "promote":
       return (
-        <Dialog title={"Promote gray version " + grayName} action="Promote" wide close={close} run={() => documentApi.promote(version)}>
+        <Dialog title={"Promote gray version " + grayName} action="Promote" wide close={close} run={() => documentApi.promote(version, mainRevision)}>
           <p>It replaces the main version, whose clients get these changes.</p>
           <VersionDiff to={version} from={mainRevision} />
         </Dialog>

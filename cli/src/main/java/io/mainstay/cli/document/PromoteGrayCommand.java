@@ -28,14 +28,19 @@ final class PromoteGrayCommand extends DocumentAdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object revision = CliJson.member(currentVersion(client, gray), "revision");
-        review(yes, diffFromMain(client, revision), "Promote?");
+        Object diff = diffFromMain(client, revision);
+        review(yes, diff, "Promote?");
+        long newer =
+                Math.max(
+                        Long.parseLong(String.valueOf(revision)),
+                        Long.parseLong(String.valueOf(CliJson.member(diff, "from"))));
         return printChange(
                 client.post(
                         path()
                                 + "/gray/"
                                 + AdminClient.encodeSegment(gray)
                                 + "/promote?ifRevision="
-                                + revision,
+                                + newer,
                         null),
                 null);
     }

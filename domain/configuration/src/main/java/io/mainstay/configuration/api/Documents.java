@@ -60,7 +60,8 @@ public interface Documents {
 
     /// Makes a gray version the main version, and ends its gray release.
     ///
-    /// @param precondition on the gray version
+    /// @param precondition on the newer of the gray and the main version, so that it fails if
+    ///     either has changed
     void promoteGray(
             DocumentKey key,
             String grayName,

@@ -111,11 +111,13 @@ record DocumentChange(
             return new Rejected(
                     Reason.NOT_FOUND, "Document %s has no gray version '%s'".formatted(key, name));
         }
-        if (!holds(precondition, gray)) {
-            return conflict(key, gray);
-        }
         DocumentDraft draft = mainDraftOf(gray);
-        Effect effect = replacedBy(draft) == null ? Effect.CREATED : Effect.UPDATED;
+        Document main = replacedBy(draft);
+        Document newer = revisionOf(main) > gray.revision() ? main : gray;
+        if (!holds(precondition, newer)) {
+            return conflict(key, newer);
+        }
+        Effect effect = main == null ? Effect.CREATED : Effect.UPDATED;
         writeRemoval(gray);
         return Done.of(write(draft, Operation.PROMOTE), effect);
     }

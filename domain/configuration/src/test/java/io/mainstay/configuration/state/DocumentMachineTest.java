@@ -149,6 +149,19 @@ class DocumentMachineTest {
     }
 
     @Test
+    void promotionFailsAfterAnUnseenEditOfTheMainVersion() {
+        publish(draft(A, "main"), draft(A, "gray").withGray(GrayRule.tag("blue")));
+        Precondition outdated = new Precondition.Revision(machine.view().revision());
+        publish(draft(A, "hotfix"));
+        assertThat(run(new PromoteGray(A, "tag_blue", outdated, AUTHOR, bounds)))
+                .isEqualTo(Reason.CONFLICT);
+        assertThat(textFor("::1", "red")).isEqualTo("hotfix");
+        Precondition current = new Precondition.Revision(machine.view().revision());
+        run(new PromoteGray(A, "tag_blue", current, AUTHOR, bounds));
+        assertThat(textFor("::1", "red")).isEqualTo("gray");
+    }
+
+    @Test
     void metadataIsInheritedExceptTheEncryptionKey() {
         publish(
                 DocumentDraft.of(

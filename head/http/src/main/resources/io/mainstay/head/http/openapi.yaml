@@ -1267,6 +1267,7 @@ paths:
       tags: [documents]
       operationId: promoteGrayRelease
       summary: Makes a gray version the main version. Requires the OPERATOR role.
+      description: Here, `ifRevision` is the higher of the revisions of the gray and the main version.
       parameters:
         - $ref: "#/components/parameters/IfDocumentRevision"
         - $ref: "#/components/parameters/DocumentSource"
