@@ -10,6 +10,7 @@ import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.it.nacos.NacosWireClient;
 import io.mainstay.it.nacos.StockNacosClient;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -130,6 +131,31 @@ class NacosLoginTest {
             publish("changed");
             client.awaitPush("closed");
         }
+    }
+
+    @Test
+    void deletedNamespaceLeavesNoHistory() throws Exception {
+        String root = SecuredNode.ROOT;
+        String document = " /documents/G/a?namespace=old";
+        String history = "GET /documents/G/a/versions?namespace=old";
+        node.asRoot("http", "PUT", "/api/v1/namespaces/old", "{}");
+        node.api(root, "PUT" + document, "{'content':'x'}", 200);
+        node.api(root, "DELETE /namespaces/old", "", 409);
+        node.api(root, "DELETE" + document, "", 200);
+        node.api(root, history, "", 200);
+        node.api(root, "DELETE /namespaces/old", "", 200);
+        node.api(root, history, "", 404);
+    }
+
+    @Test
+    void openAdminPortServesNoDocuments() throws Exception {
+        node.asRoot("http", "PUT", "/api/v1/access", "{'open':['http']}");
+        for (String path : List.of("documents", "documents/G/secret", "document-archive")) {
+            assertThat(TestHttp.get(node.url("http", "/api/v1/" + path)).status())
+                    .as(path)
+                    .isEqualTo(401);
+        }
+        node.asRoot("http", "PUT", "/api/v1/access", "{'close':['http']}");
     }
 
     @Test

@@ -199,6 +199,7 @@ class UpgradeFromReleaseTest {
                     List.of(
                             "POST" + instance + "2 ephemeral=false",
                             "PUT" + instance + "1 weight=2",
+                            "POST /v1/cs/configs dataId=a group=G content=x",
                             "PUT /v1/ns/service serviceName=web")) {
                 NamingApi.await(
                         "a rejection of " + request,

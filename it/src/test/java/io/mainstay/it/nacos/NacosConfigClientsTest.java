@@ -135,6 +135,9 @@ class NacosConfigClientsTest {
         script.ok("POST " + CONFIGS + " tenant=to&group=G&dataId=b.json&content=kept");
         byte[] zip = script.ok("GET " + CONFIGS + "?exportV2=true&tenant=from&ids=").body();
         String target = CONFIGS + "?import=true&namespace=to&policy=";
+        assertThat(script.upload(target + "ABORT", new byte[1]).status())
+                .as("a failed import, which must not block the next")
+                .isEqualTo(400);
         assertThat(
                         script.upload(target + "ABORT", zip)
                                 .json()

@@ -9,6 +9,7 @@ import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -37,21 +38,24 @@ class AccessServiceTest {
     private SegmentedJournal journal;
     private RaftGroups groups;
     private AccessService access;
+    private LoginTokenSigner tokens;
 
     @BeforeEach
     void open() throws Exception {
         Platform platform = RealPlatform.at(directory);
         AccessMachine machine = new AccessMachine();
+        SigningKeyMachine keys = new SigningKeyMachine();
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
         groups =
                 RaftGroups.open(
                         new RaftGroupsConfig(1, 1, Long.MAX_VALUE, Duration.ofHours(1), 16L << 20),
                         platform,
                         journal,
-                        group -> group.id() == 0 ? List.of(machine) : List.of());
+                        group -> group.id() == 0 ? List.of(machine, keys) : List.of());
         groups.start();
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();
         access = AccessService.open(platform, groups.group(0), machine);
+        tokens = new LoginTokenSigner(groups.group(0), machine, keys);
     }
 
     @AfterEach
@@ -93,6 +97,14 @@ class AccessServiceTest {
                 .isInstanceOf(VerificationResult.NotCached.class);
         assertThat(check("root", "first password")).isInstanceOf(VerificationResult.Denied.class);
         assertThat(check("root", "second password")).isInstanceOf(VerificationResult.Granted.class);
+    }
+
+    @Test
+    void loginTokenExpires() throws Exception {
+        put("root", Role.ADMIN, "first password");
+        String token = awaitResult(done -> tokens.issue("root", 5_000, done, done));
+        assertThat(tokens.verify(token, 4_999)).isInstanceOf(VerificationResult.Granted.class);
+        assertThat(tokens.verify(token, 5_000)).isInstanceOf(VerificationResult.Denied.class);
     }
 
     @Test
