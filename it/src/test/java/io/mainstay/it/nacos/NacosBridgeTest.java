@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /// Tests the bridge against a second node, or against the Nacos server at `-Dmainstay.nacos-peer=host:port`.
 class NacosBridgeTest {
@@ -31,6 +32,7 @@ class NacosBridgeTest {
     private static final String REAL = System.getProperty("mainstay.nacos-peer", "");
 
     private volatile String hiddenPath = "/v1/";
+    private volatile UnaryOperator<String> rewrite = UnaryOperator.identity();
     private final AtomicInteger heartbeats = new AtomicInteger();
 
     @Test
@@ -40,16 +42,7 @@ class NacosBridgeTest {
                 REAL.isEmpty() ? EmbeddedNode.start(home.resolve("peer")) : null) {
             NamingApi theirs = new NamingApi(standIn == null ? REAL : standIn.nacosAddress());
             HttpServer proxy = proxyTo(theirs.address());
-            try (EmbeddedNode node =
-                    EmbeddedNode.start(
-                            home.resolve("node"),
-                            "nacos.bridge.url=http://user:p%26ss@127.0.0.1:"
-                                    + proxy.getAddress().getPort()
-                                    + "/nacos",
-                            "nacos.bridge.namespaces=" + namespace,
-                            "nacos.bridge.interval-ms=100",
-                            "seata.registry.types=nacos",
-                            "seata.registry.nacos-namespace=" + namespace)) {
+            try (EmbeddedNode node = startBridge(home, proxy, namespace)) {
                 NamingApi ours = new NamingApi(node.nacosAddress());
                 String seata = "SEATA_GROUP@@seata-server namespaceId=" + namespace;
                 change(theirs, "POST", seata, 9);
@@ -67,6 +60,54 @@ class NacosBridgeTest {
                 proxy.stop(0);
             }
         }
+    }
+
+    @Test
+    void invalidInstancesAreSkippedAndInheritedMirrorsAreKept(@TempDir Path home) throws Exception {
+        try (EmbeddedNode standIn = EmbeddedNode.start(home.resolve("peer"))) {
+            NamingApi theirs = new NamingApi(standIn.nacosAddress());
+            for (int port : List.of(1, 2, 7, 8)) {
+                change(theirs, "POST", "web", port);
+            }
+            rewrite =
+                    body ->
+                            body.replace("\"port\":7,", "\"port\":70000,")
+                                    .replace("\"port\":8,", "\"port\":\"x\",");
+            HttpServer proxy = proxyTo(theirs.address());
+            try {
+                try (EmbeddedNode node = startBridge(home, proxy, "public")) {
+                    NamingApi ours = new NamingApi(node.nacosAddress());
+                    change(ours, "POST", "web", 3);
+                    await("the imports", () -> ours.ports("web").equals(List.of(1, 2, 3)));
+                    await("the export", () -> theirs.ports("web").contains(3));
+                    await("a reported problem", () -> hasProblem(node));
+                }
+                change(theirs, "DELETE", "web", 1);
+                change(theirs, "POST", "web", 4);
+                try (EmbeddedNode node = startBridge(home, proxy, "public")) {
+                    NamingApi ours = new NamingApi(node.nacosAddress());
+                    await("a poll", () -> ours.ports("web").contains(4));
+                    change(theirs, "DELETE", "web", 2);
+                    await("the removal", () -> !ours.ports("web").contains(2));
+                    assertThat(ours.ports("web")).containsExactly(1, 3, 4);
+                }
+            } finally {
+                proxy.stop(0);
+            }
+        }
+    }
+
+    private static EmbeddedNode startBridge(Path home, HttpServer proxy, String namespace)
+            throws Exception {
+        return EmbeddedNode.start(
+                home.resolve("node"),
+                "nacos.bridge.url=http://user:p%26ss@127.0.0.1:"
+                        + proxy.getAddress().getPort()
+                        + "/nacos",
+                "nacos.bridge.namespaces=" + namespace,
+                "nacos.bridge.interval-ms=100",
+                "seata.registry.types=nacos",
+                "seata.registry.nacos-namespace=" + namespace);
     }
 
     private static boolean hasProblem(TestNode node) throws Exception {
@@ -125,7 +166,9 @@ class NacosBridgeTest {
                                                 + (form.isEmpty() ? "" : "?" + form));
                         exchange.sendResponseHeaders(response.status(), 0);
                         exchange.getResponseBody()
-                                .write(response.body().getBytes(StandardCharsets.UTF_8));
+                                .write(
+                                        rewrite.apply(response.body())
+                                                .getBytes(StandardCharsets.UTF_8));
                     } catch (InterruptedException stopped) {
                         throw new IOException(stopped);
                     }

@@ -4,6 +4,7 @@ import io.mainstay.head.nacos.naming.NacosInstance;
 import io.mainstay.head.nacos.naming.NacosInstanceMapper;
 import io.mainstay.head.nacos.naming.NacosServiceCatalog;
 import io.mainstay.head.nacos.naming.NacosServiceName;
+import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -43,15 +44,17 @@ record BridgedServiceReconciler(
     }
 
     /// @param mayRemove whether Nacos's list can be trusted to be complete
+    /// @param inherited mirrors to keep; those that Nacos lists are removed from this set
     /// @param isRenewing whether to send heartbeats to Nacos
-    /// @param done receives the outcome of each local change
+    /// @param problems receives the reason for each skipped instance or rejected change, on any thread
     void reconcile(
             NacosServiceName service,
             boolean mayRemove,
+            Set<InstanceKey> inherited,
             boolean isRenewing,
-            Consumer<ChangeOutcome> done)
+            Consumer<String> problems)
             throws IOException, InterruptedException {
-        List<NacosInstance> remote = peer.instances(service);
+        List<NacosInstance> remote = peer.instances(service, problems);
         List<RegisteredInstance> local = catalog.instances(service).toList();
         // A Seata client must not mix our coordinators with those that are registered in Nacos.
         boolean isShared =
@@ -68,12 +71,13 @@ record BridgedServiceReconciler(
                 remote.stream()
                         .filter(instance -> isShared && !instance.metadata().containsKey(MARKER))
                         .toList();
-        Set<InstanceKey> imported = importInstances(service, without(theirs, ours), done);
+        Set<InstanceKey> imported = importInstances(service, without(theirs, ours), problems);
+        imported.forEach(inherited::remove);
         for (RegisteredInstance instance : local) {
             if (isImported(instance)
                     && !imported.contains(instance.key())
-                    && (mayRemove || !isShared)) {
-                registry.cancelIfCurrent(instance, done);
+                    && ((mayRemove && !inherited.contains(instance.key())) || !isShared)) {
+                registry.cancelIfCurrent(instance, reportRejection(problems));
             }
         }
         exportInstances(
@@ -81,6 +85,15 @@ record BridgedServiceReconciler(
                 without(ours, theirs.stream().filter(NacosInstance::healthy).toList()),
                 remote,
                 isRenewing);
+    }
+
+    private static Consumer<ChangeOutcome> reportRejection(Consumer<String> problems) {
+        return outcome -> {
+            if (outcome instanceof ChangeOutcome.Rejected rejected
+                    && rejected.reason() != ChangeOutcome.Reason.STALE) {
+                problems.accept(rejected.message());
+            }
+        };
     }
 
     private static List<NacosInstance> without(
@@ -96,17 +109,23 @@ record BridgedServiceReconciler(
     }
 
     private Set<InstanceKey> importInstances(
-            NacosServiceName service, List<NacosInstance> instances, Consumer<ChangeOutcome> done) {
+            NacosServiceName service, List<NacosInstance> instances, Consumer<String> problems) {
         Set<InstanceKey> keys = new HashSet<>();
         for (NacosInstance instance : instances) {
-            InstanceRegistration mirror =
-                    NacosInstanceMapper.toRegistration(
-                            service, instance, NacosInstanceMapper.BRIDGE_HOLDER, LEASE, "");
+            InstanceRegistration mirror;
+            try {
+                mirror =
+                        NacosInstanceMapper.toRegistration(
+                                service, instance, NacosInstanceMapper.BRIDGE_HOLDER, LEASE, "");
+            } catch (NacosException invalid) {
+                problems.accept("skipped " + endpoint(instance) + ": " + invalid.getMessage());
+                continue;
+            }
             if (keys.add(mirror.key())
                     && registry.instance(mirror.key())
                             .filter(existing -> !isImported(existing) || mirror.matches(existing))
                             .isEmpty()) {
-                registry.register(mirror, done);
+                registry.register(mirror, reportRejection(problems));
             }
         }
         return keys;

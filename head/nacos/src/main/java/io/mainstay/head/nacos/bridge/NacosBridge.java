@@ -14,7 +14,6 @@ import io.mainstay.head.web.BridgeHttpClient;
 import io.mainstay.head.web.BridgeUrl;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.service.RegistryReadBarrier;
@@ -28,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Polls a running Nacos, and reconciles each service of the configured namespaces with it. One
 /// node of a cluster does so at a time. While Nacos is unreachable, its instances stay registered.
@@ -95,6 +96,12 @@ public final class NacosBridge implements AutoCloseable {
     // Confined to the polling thread.
     private long renewedNanos;
     private final Map<String, Long> failedNanos = new HashMap<>();
+    private boolean isPolling;
+    private long takeoverNanos;
+
+    /// The mirrors that Nacos has not listed since this node took over. They are kept for
+    /// [#RECOVERY_NANOS], because Nacos may have restarted just before.
+    private final Set<InstanceKey> inherited = new HashSet<>();
 
     private NacosBridge(HeadContext context) {
         NodeServices services = context.services();
@@ -173,23 +180,37 @@ public final class NacosBridge implements AutoCloseable {
 
     private void renewImported() {
         if (registry.isLeader(LEADER_KEY)) {
-            namespaces.stream()
-                    .flatMap(namespace -> registry.view(namespace).services().values().stream())
-                    .flatMap(service -> service.instances().stream())
-                    .filter(BridgedServiceReconciler::isImported)
-                    .forEach(instance -> registry.renew(instance.key(), 0));
+            importedKeys().forEach(key -> registry.renew(key, 0));
         }
+    }
+
+    private Stream<InstanceKey> importedKeys() {
+        return namespaces.stream()
+                .flatMap(namespace -> registry.view(namespace).services().values().stream())
+                .flatMap(service -> service.instances().stream())
+                .filter(BridgedServiceReconciler::isImported)
+                .map(instance -> instance.key());
     }
 
     private void poll() {
         if (!registry.isLeader(LEADER_KEY)) {
+            isPolling = false;
             problems = List.of();
             return;
         }
         CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
         barrier.awaitAll(Duration.ZERO, isCurrent::complete);
         if (!isCurrent.join()) {
+            isPolling = false;
             return;
+        }
+        if (!isPolling) {
+            isPolling = true;
+            takeoverNanos = clock.nanoTime();
+            inherited.clear();
+            importedKeys().forEach(inherited::add);
+        } else if (clock.nanoTime() - takeoverNanos >= RECOVERY_NANOS) {
+            inherited.clear();
         }
         boolean isRenewing = clock.nanoTime() - renewedNanos >= RENEW_INTERVAL.toNanos();
         if (isRenewing) {
@@ -221,13 +242,9 @@ public final class NacosBridge implements AutoCloseable {
                 reconciler.reconcile(
                         service,
                         !failedNanos.containsKey(namespace),
+                        inherited,
                         isRenewing,
-                        outcome -> {
-                            if (outcome instanceof ChangeOutcome.Rejected rejected
-                                    && rejected.reason() != ChangeOutcome.Reason.STALE) {
-                                report(service, rejected.message());
-                            }
-                        });
+                        reason -> report(service, reason));
             } catch (NacosPeerClient.RejectedException | NacosException failure) {
                 report(service, String.valueOf(failure.getMessage()));
             }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Calls the naming API of a Nacos server: v3 if it has that, else v1. Blocking; confined to one thread.
 final class NacosPeerClient {
@@ -100,7 +101,9 @@ final class NacosPeerClient {
     }
 
     /// Returns the enabled instances. v3 lists only one cluster at a time.
-    List<NacosInstance> instances(NacosServiceName service)
+    ///
+    /// @param problems receives the reason for each instance that is skipped as invalid
+    List<NacosInstance> instances(NacosServiceName service, Consumer<String> problems)
             throws IOException, InterruptedException {
         List<NacosInstance> instances = new ArrayList<>();
         for (String cluster : isV3 ? clusters(service) : Set.of("")) {
@@ -110,8 +113,14 @@ final class NacosPeerClient {
             }
             NacosFields response =
                     NacosFields.parse(call(HttpMethod.GET, instancePath() + "/list", query));
-            requiredArray(response, isV3 ? "data" : "hosts")
-                    .forEach(json -> instances.add(NacosInstance.parseJson(json)));
+            for (NacosFields json : requiredArray(response, isV3 ? "data" : "hosts")) {
+                String ip = json.required("ip");
+                try {
+                    instances.add(NacosInstance.parseJson(json));
+                } catch (NacosException invalid) {
+                    problems.accept("skipped " + ip + ": " + invalid.getMessage());
+                }
+            }
         }
         return instances;
     }
