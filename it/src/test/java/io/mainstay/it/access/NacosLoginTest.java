@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.it.nacos.NacosClientVersion;
 import io.mainstay.it.nacos.NacosScriptClient;
 import io.mainstay.it.nacos.NacosWireClient;
+import io.mainstay.it.nacos.NamingApi;
+import io.mainstay.it.nacos.NamingWatcher;
 import io.mainstay.it.nacos.StockNacosClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
@@ -85,6 +87,32 @@ class NacosLoginTest {
         try (var anonymous = StockNacosClient.config(version, node.nacosAddress())) {
             assertThatThrownBy(() -> anonymous.get("secret", "G")).hasMessageContaining("403");
         }
+    }
+
+    @Test
+    void namingClientIsConfinedToItsHome() throws Exception {
+        node.createTeamUser("web", "SERVICE", "web");
+        NamingApi api = new NamingApi(node.nacosAddress());
+        String asRoot = " accessToken=" + node.nacosToken(SecuredNode.ROOT);
+        String instance =
+                " /v1/ns/instance namespaceId=default serviceName=web ephemeral=false port=1 ip="
+                        + NamingApi.IP;
+        api.ok("POST" + instance + asRoot);
+        try (var client =
+                StockNacosClient.naming(
+                        NacosClientVersion.V3,
+                        node.nacosAddress(),
+                        "username=web",
+                        "password=" + SecuredNode.PASSWORD)) {
+            client.call("registerInstance", "web", NamingApi.IP, 2);
+            new NamingWatcher(client, "web").awaitPorts(2);
+            assertThat(api.ports("web namespaceId=web" + asRoot)).containsExactly(2);
+        }
+        String asTeam = " accessToken=" + node.nacosToken("web");
+        for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
+            assertThat(api.call(method + instance + asTeam).status()).as(method).isEqualTo(403);
+        }
+        assertThat(api.ports("web" + asRoot)).containsExactly(1);
     }
 
     @Test
