@@ -145,12 +145,7 @@ class NacosNamingClientsTest {
             old.call("deregisterInstance", "redeployed", IP, 1);
             assertThat(api.ports("redeployed")).containsExactly(1);
 
-            String id =
-                    URLEncoder.encode(
-                            api.hosts("redeployed").get(0).get("instanceId").asString(),
-                            StandardCharsets.UTF_8);
-            assertThat(TestHttp.call("DELETE", eurekaApp("REDEPLOYED/" + id), "").status())
-                    .isEqualTo(200);
+            deleteFirstInstance("redeployed");
             await(
                     "a new registration",
                     () ->
@@ -211,6 +206,23 @@ class NacosNamingClientsTest {
                     .contains("\"healthy\":false");
             client.call("deregisterInstance", "db", instance(client, port, persistent));
             watcher.awaitPorts();
+        }
+    }
+
+    @Test
+    void formerOwnerDoesNotDeregisterAPersistentInstance() throws Exception {
+        String request =
+                "{'serviceName':'pinned','type':'%s','instance':{'ip':'" + IP + "','port':1}}";
+        try (var owner = new NacosWireClient(node.nacosAddress(), "").setUp()) {
+            owner.call("InstanceRequest", request.formatted("registerInstance"));
+            deleteFirstInstance("pinned");
+            api.ok("POST /v1/ns/instance serviceName=pinned ephemeral=false port=1 ip=" + IP);
+            assertThat(
+                            owner.call("InstanceRequest", request.formatted("deregisterInstance"))
+                                    .path("resultCode")
+                                    .asInt())
+                    .isEqualTo(200);
+            assertThat(api.ports("pinned")).containsExactly(1);
         }
     }
 
@@ -312,6 +324,15 @@ class NacosNamingClientsTest {
         } finally {
             service.stop(0);
         }
+    }
+
+    private static void deleteFirstInstance(String service) throws Exception {
+        String id =
+                URLEncoder.encode(
+                        api.hosts(service).get(0).get("instanceId").asString(),
+                        StandardCharsets.UTF_8);
+        assertThat(TestHttp.call("DELETE", eurekaApp(service + "/" + id), "").status())
+                .isEqualTo(200);
     }
 
     private static String eurekaApp(String path) {

@@ -165,10 +165,12 @@ public final class RegistrySession {
     }
 
     /// Stops renewing an instance without cancelling it, if another session of this node has
-    /// registered it since. Returns whether one has.
+    /// registered it since, or if it is persistent by now. Returns whether it was released.
     public synchronized boolean releaseIfTakenOver(InstanceKey key) {
-        boolean isTakenOver = manager.isHeld(key) && !manager.isHeldBy(key, this);
+        boolean isTakenOver =
+                (manager.isHeld(key) && !manager.isHeldBy(key, this)) || manager.isPersistent(key);
         if (isTakenOver) {
+            manager.unassign(key, this);
             desired.remove(key);
         }
         return isTakenOver;

@@ -159,6 +159,12 @@ public final class RegistrySessionManager {
         return holders.get(key) == session;
     }
 
+    boolean isPersistent(InstanceKey key) {
+        return registry.instance(key)
+                .filter(instance -> instance.lease().isPersistent())
+                .isPresent();
+    }
+
     void assign(InstanceKey key, RegistrySession session) {
         holders.put(key, session);
     }
