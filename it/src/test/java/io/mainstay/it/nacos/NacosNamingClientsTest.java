@@ -61,6 +61,11 @@ class NacosNamingClientsTest {
         return StockNacosClient.naming(NacosClientVersion.V3, node.nacosAddress());
     }
 
+    private static MainstayClient connectStreaming() {
+        return MainstayClient.connect(
+                ClientOptions.builder().addresses(List.of("127.0.0.1:" + node.grpcPort())).build());
+    }
+
     private static Object instance(StockNacosClient client, int port, Map<String, ?> properties) {
         Map<String, Object> all = new HashMap<>(Map.of("ip", IP, "port", port));
         all.putAll(properties);
@@ -227,6 +232,47 @@ class NacosNamingClientsTest {
     }
 
     @Test
+    void instancesBecomeHealthyAfterAStatusOverrideIsCleared() throws Exception {
+        String target = " serviceName=paused port=2 ip=" + IP;
+        try (var client = connect();
+                var streaming = connectStreaming()) {
+            client.call("registerInstance", "paused", IP, 1);
+            api.ok(
+                    "POST /v1/ns/instance"
+                            + target
+                            + " metadata=preserved.heart.beat.timeout=300000,preserved.ip.delete.timeout=300000");
+            streaming.register(Instance.of("paused", "s", IP, 3).build());
+            await("the registrations", () -> api.ports("paused").size() == 3);
+            String seata = "SEATA_GROUP@@seata-server";
+            await("the node's own instance", () -> !api.ports(seata).isEmpty());
+            overrideAndClear("paused");
+            overrideAndClear(seata);
+            await(
+                    "healthy instances",
+                    () -> {
+                        client.call("getAllInstances", "paused", false);
+                        api.ok("PUT /v1/ns/instance/beat" + target);
+                        return api.ports("paused healthyOnly=true").size() == 3
+                                && !api.ports(seata + " healthyOnly=true").isEmpty();
+                    });
+        }
+    }
+
+    /// Clears to UNKNOWN, which is the default once an instance has sent a heartbeat.
+    private static void overrideAndClear(String service) throws Exception {
+        for (String id : api.hosts(service).findValuesAsString("instanceId")) {
+            String url =
+                    "%s/api/v1/registry/instances/%s/%s/status?value="
+                            .formatted(
+                                    node.httpUrl(),
+                                    service,
+                                    URLEncoder.encode(id, StandardCharsets.UTF_8));
+            assertThat(TestHttp.call("PUT", url + "OUT_OF_SERVICE", "").status()).isEqualTo(200);
+            assertThat(TestHttp.call("DELETE", url + "UNKNOWN", "").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void httpInstanceExpiresWithoutHeartbeats() throws Exception {
         String target = " serviceName=silent port=1 ip=" + IP;
         api.ok(
@@ -281,11 +327,7 @@ class NacosNamingClientsTest {
         service.start();
         int port = service.getAddress().getPort();
         try (var client = connect();
-                var streaming =
-                        MainstayClient.connect(
-                                ClientOptions.builder()
-                                        .addresses(List.of("127.0.0.1:" + node.grpcPort()))
-                                        .build())) {
+                var streaming = connectStreaming()) {
             client.call("registerInstance", "orders", "127.0.0.1", port);
             assertThat(TestHttp.get(eurekaApp("ORDERS")).body())
                     .contains("\"vipAddress\":\"orders\"", "\"$\":" + port);

@@ -75,6 +75,12 @@ public record RegisteredInstance(
         return status(declared, override);
     }
 
+    /// Returns whether the owner must report its status again, as after an override is cleared.
+    public boolean isAwaitingStatus() {
+        return declared == ServiceInstanceStatus.UNKNOWN
+                && override != ServiceInstanceStatus.UNKNOWN;
+    }
+
     /// Computes the effective status as Eureka does: the owner's DOWN, STARTING or UNKNOWN always
     /// wins, and an override replaces only UP or OUT_OF_SERVICE.
     public static ServiceInstanceStatus status(

@@ -93,9 +93,11 @@ public final class RegistrySession {
     }
 
     /// Renews all instances of the session; called for every frame of any type. Returns the
-    /// instances whose lease no longer exists, which the client must register again.
+    /// instances whose lease no longer exists, which the client must register again. Restores the
+    /// client's status on those whose override was cleared.
     public List<InstanceKey> renew() {
         List<InstanceKey> lost = List.of();
+        List<InstanceRegistration> awaitingStatus = new ArrayList<>();
         synchronized (this) {
             ClientOrigin from = origin();
             for (InstanceKey key : desired.keySet()) {
@@ -107,8 +109,18 @@ public final class RegistrySession {
                 }
             }
             lost.forEach(desired::remove);
+            desired.forEach(
+                    (key, registration) -> {
+                        if (manager.isAwaitingStatus(registration)
+                                && manager.isHeldBy(key, this)
+                                && !pending.containsKey(key)) {
+                            awaitingStatus.add(registration);
+                        }
+                    });
         }
         lost.forEach(key -> manager.unassign(key, this));
+        // The next renewal retries a failure.
+        awaitingStatus.forEach(registration -> register(registration, _ -> {}));
         return lost;
     }
 

@@ -165,6 +165,17 @@ public final class RegistrySessionManager {
                 .isPresent();
     }
 
+    /// Returns whether the registry awaits a status that this registration would give it.
+    boolean isAwaitingStatus(InstanceRegistration registration) {
+        return registry.instance(registration.key())
+                .filter(
+                        instance ->
+                                instance.isAwaitingStatus()
+                                        && instance.declared() != registration.declared()
+                                        && instance.holder().equals(registration.holder()))
+                .isPresent();
+    }
+
     void assign(InstanceKey key, RegistrySession session) {
         holders.put(key, session);
     }

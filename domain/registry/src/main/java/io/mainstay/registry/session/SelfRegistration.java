@@ -3,6 +3,7 @@ package io.mainstay.registry.session;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceRegistry;
 
@@ -35,7 +36,10 @@ public final class SelfRegistration {
     public void tick() {
         if (isPending
                 || (isRegistered
-                        && registry.renew(registration.key(), 0) == RenewOutcome.RENEWED)) {
+                        && registry.renew(registration.key(), 0) == RenewOutcome.RENEWED
+                        && registry.instance(registration.key())
+                                .filter(RegisteredInstance::isAwaitingStatus)
+                                .isEmpty())) {
             return;
         }
         isPending = true;

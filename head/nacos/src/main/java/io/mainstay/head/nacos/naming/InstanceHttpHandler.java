@@ -167,8 +167,9 @@ record InstanceHttpHandler(
             Runnable notFound) {
         Consumer<RegisteredInstance> onRenewed =
                 instance -> {
-                    if (instance.declared() == ServiceInstanceStatus.DOWN
-                            && instance.override() != ServiceInstanceStatus.DOWN) {
+                    if (instance.isAwaitingStatus()
+                            || (instance.declared() == ServiceInstanceStatus.DOWN
+                                    && instance.override() != ServiceInstanceStatus.DOWN)) {
                         // A heartbeat makes an instance healthy. The next one retries a failure.
                         registry.amend(
                                 instance,

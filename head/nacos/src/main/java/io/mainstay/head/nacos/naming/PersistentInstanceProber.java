@@ -105,7 +105,8 @@ final class PersistentInstanceProber {
 
     private void setHealth(RegisteredInstance instance, boolean healthy) {
         timeouts.remove(instance.key());
-        if (healthy == (instance.declared() == ServiceInstanceStatus.DOWN)) {
+        if (instance.isAwaitingStatus()
+                || healthy == (instance.declared() == ServiceInstanceStatus.DOWN)) {
             // The next round retries a failure.
             registry.amend(
                     instance,
