@@ -3,6 +3,7 @@ package io.mainstay.it.nacos;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -160,10 +161,29 @@ public final class StockNacosClient implements AutoCloseable {
         }
     }
 
+    /// Even after its shutdown, client 1.x retries a refused long poll for 45 s without a pause,
+    /// which would take a core from later tests.
+    private void clearServerList() {
+        Object value = service;
+        try {
+            for (String name : List.of("agent", "httpAgent", "serverListMgr", "serverUrls")) {
+                Field field = value.getClass().getDeclaredField(name);
+                field.setAccessible(true);
+                value = field.get(value);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+        ((List<?>) value).clear();
+    }
+
     /// Client 1.x takes seconds to stop its threads, so it stops in the background.
     @Override
     public void close() {
         if (version == NacosClientVersion.V1) {
+            if (type("api.config.ConfigService").isInstance(service)) {
+                clearServerList();
+            }
             Thread.ofPlatform().daemon().start(() -> call("shutDown"));
         } else {
             call("shutDown");
