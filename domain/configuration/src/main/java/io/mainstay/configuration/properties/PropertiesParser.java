@@ -11,9 +11,25 @@ public final class PropertiesParser {
     private static final Pattern SEPARATOR = Pattern.compile("[#!]---[ \\t\\f]*");
     private static final int MAX_ELEMENTS = 100;
 
-    private PropertiesParser() {}
+    private final boolean stripsUnicodeSpaces;
+
+    private PropertiesParser(boolean stripsUnicodeSpaces) {
+        this.stripsUnicodeSpaces = stripsUnicodeSpaces;
+    }
 
     public static List<List<PropertyEntry>> read(String text, PropertyLimits limits)
+            throws PropertyFileException {
+        return new PropertiesParser(false).parse(text, limits);
+    }
+
+    /// Like [#read], but any white space may precede a key, a value or a comment. Route files rely on it:
+    /// with Spring's rule, an ideographic space before `#` would activate a route that is commented out.
+    public static List<List<PropertyEntry>> readStrippingUnicodeSpaces(
+            String text, PropertyLimits limits) throws PropertyFileException {
+        return new PropertiesParser(true).parse(text, limits);
+    }
+
+    private List<List<PropertyEntry>> parse(String text, PropertyLimits limits)
             throws PropertyFileException {
         List<List<PropertyEntry>> documents = new ArrayList<>();
         List<PropertyEntry> entries = new ArrayList<>();
@@ -61,8 +77,11 @@ public final class PropertiesParser {
         return documents;
     }
 
-    /// Strips leading blanks. Other white space, such as an ideographic space, is part of the value.
-    private static String stripBlanks(String text) {
+    /// Strips leading blanks. Spring keeps other white space, such as an ideographic space.
+    private String stripBlanks(String text) {
+        if (stripsUnicodeSpaces) {
+            return text.stripLeading();
+        }
         int from = 0;
         while (from < text.length() && " \t\f".indexOf(text.charAt(from)) >= 0) {
             from++;
@@ -71,7 +90,7 @@ public final class PropertiesParser {
     }
 
     /// Unescapes the value, and expands Spring's `key[]=a,b` to `key[0]` and `key[1]`.
-    private static void add(PropertyEntry entry, List<PropertyEntry> entries)
+    private void add(PropertyEntry entry, List<PropertyEntry> entries)
             throws PropertyFileException {
         String key = entry.key();
         PropertyEntry.checkKey(key, entry.line());
@@ -116,7 +135,7 @@ public final class PropertiesParser {
     }
 
     /// Returns an entry whose value is still escaped.
-    private static PropertyEntry parseEntry(String line, int number) throws PropertyFileException {
+    private PropertyEntry parseEntry(String line, int number) throws PropertyFileException {
         int end = nextUnescaped(line, 0, "=: \t\f");
         int from = end;
         while (from < line.length() && " \t\f".indexOf(line.charAt(from)) >= 0) {

@@ -198,11 +198,14 @@ public final class YamlFlattener {
                 tag == null
                         ? YamlScalarConverter.convert(text(scalar))
                         : YamlScalarConverter.convert(text(scalar), tag);
-        if (value == null && !hasVerbatimKeys) {
+        if (value != null) {
+            return value;
+        }
+        if (!hasVerbatimKeys) {
             throw new PropertyFileException(
                     scalar.line(), "unsupported YAML tag; quote a value that begins with '!'");
         }
-        return value == null ? text(scalar) : value;
+        return scalar.isPlain() ? YamlScalarConverter.convert(text(scalar)) : text(scalar);
     }
 
     private String text(Scalar scalar) {

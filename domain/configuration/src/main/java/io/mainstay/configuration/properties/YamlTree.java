@@ -33,7 +33,7 @@ final class YamlTree {
 
     /// @param tag the explicit tag; `null` if the type follows from the text. A quoted scalar without
     /// one is a string
-    record Scalar(String text, @Nullable String tag, int line) implements Node {}
+    record Scalar(String text, @Nullable String tag, boolean isPlain, int line) implements Node {}
 
     record Sequence(List<Node> elements, int line) implements Node {}
 
@@ -77,7 +77,13 @@ final class YamlTree {
         }
         if (event instanceof ScalarEvent scalar) {
             String tag = scalar.getTag().orElse(scalar.isPlain() ? null : Tag.STR.getValue());
-            return anchor(event, new Scalar(scalar.getValue(), "!".equals(tag) ? null : tag, line));
+            return anchor(
+                    event,
+                    new Scalar(
+                            scalar.getValue(),
+                            "!".equals(tag) ? null : tag,
+                            scalar.isPlain(),
+                            line));
         }
         if (depth > MAX_DEPTH) {
             throw new PropertyFileException(line, TOO_DEEP);

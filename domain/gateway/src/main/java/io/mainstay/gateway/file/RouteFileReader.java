@@ -83,7 +83,8 @@ public final class RouteFileReader {
             }
             return read(
                     properties
-                            ? PropertiesParser.read(text, RouteFileLimits.PROPERTIES)
+                            ? PropertiesParser.readStrippingUnicodeSpaces(
+                                    text, RouteFileLimits.PROPERTIES)
                             : YamlFlattener.readVerbatimKeys(text, RouteFileLimits.PROPERTIES),
                     variables,
                     base);
