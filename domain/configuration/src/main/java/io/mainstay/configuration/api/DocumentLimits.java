@@ -1,6 +1,6 @@
 package io.mainstay.configuration.api;
 
-/// The fixed limits of documents. Those of the total size are settings.
+/// The built-in limits of documents. Those of the total size are settings.
 public final class DocumentLimits {
     public static final int MAX_CONTENT_BYTES = 1 << 20;
     public static final int MAX_NAME_CHARS = 256;
@@ -10,7 +10,11 @@ public final class DocumentLimits {
     public static final int MAX_FIELD_CHARS = 1024;
 
     public static final int MAX_BATCH_DOCUMENTS = 10_000;
-    public static final int MAX_BATCH_BYTES = 32 << 20;
+
+    /// Shrinks with the heap, which holds about six copies of an import until it is applied. Only the
+    /// node that receives the request enforces it.
+    public static final int MAX_BATCH_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4 << 20, 32 << 20);
 
     /// For each document. The state machine enforces it, so a change needs a format level.
     public static final int MAX_GRAY_VERSIONS = 10;
