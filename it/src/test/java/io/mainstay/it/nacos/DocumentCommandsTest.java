@@ -75,6 +75,16 @@ class DocumentCommandsTest {
     }
 
     @Test
+    void sourceIsStoredInFullOrRejected() throws Exception {
+        String source = "nacos://" + "a".repeat(248);
+        String url = node.httpUrl() + "/api/v1/documents/DEFAULT_GROUP/copied?source=" + source;
+        String body = "{\"content\":\"a\"}";
+        assertThat(TestHttp.call("PUT", url + "a", body).status()).isEqualTo(400);
+        assertThat(TestHttp.call("PUT", url, body).status()).isEqualTo(200);
+        assertThat(cli.show("copied", "source")).isEqualTo(source);
+    }
+
+    @Test
     void bytesSurviveAnEditorAndAnAsciiLocale() throws Exception {
         cli.run("publish edited.yaml" + file(WINDOWS_TEXT));
         assertThat(

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /// An authorized request for the documents of one namespace. Confined to the connection's event loop.
 record DocumentRequest(AdminRequest admin, Documents documents, String namespace) {
 
-    private static final Pattern SOURCE = Pattern.compile("[a-z]{1,16}://[!-~]{1,200}");
+    private static final Pattern SOURCE = Pattern.compile("[a-z]{1,16}://[!-~]+");
 
     interface Step<T> {
         void run(T value) throws BadRequestException;
@@ -79,9 +79,12 @@ record DocumentRequest(AdminRequest admin, Documents documents, String namespace
     /// a URL, so it cannot pass for a client's address.
     DocumentAuthor author() throws BadRequestException {
         String source = admin.query("source", "");
-        if (!source.isEmpty() && !SOURCE.matcher(source).matches()) {
+        if (source.length() > DocumentAuthor.MAX_ADDRESS_CHARS
+                || (!source.isEmpty() && !SOURCE.matcher(source).matches())) {
             throw new BadRequestException(
-                    "source", "source is not a URL", "SCHEME:// and up to 200 ASCII characters");
+                    "source",
+                    "source is not a URL, or is too long",
+                    "a URL of up to " + DocumentAuthor.MAX_ADDRESS_CHARS + " ASCII characters");
         }
         return new DocumentAuthor(
                 admin.principal().name(),
