@@ -21,6 +21,7 @@
   <modules>
     <module>common</module>
     <module>platform</module>
+    <module>lua</module>
     <module>kernel</module>
     <module>domain/access</module>
     <module>domain/registry</module>
@@ -30,6 +31,8 @@
     <module>domain/gateway</module>
     <module>domain/transactions</module>
     <module>domain/topics</module>
+    <module>domain/rocketmq</module>
+    <module>domain/keyspace</module>
     <module>client/protocol</module>
     <module>client/java</module>
     <module>client/transactions</module>
@@ -53,6 +56,8 @@
     <module>head/nacos</module>
     <module>head/config</module>
     <module>head/kafka</module>
+    <module>head/rocketmq</module>
+    <module>head/redis</module>
     <module>head/seata</module>
     <module>console</module>
     <module>cli</module>
@@ -279,6 +284,9 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>
@@ -295,6 +303,8 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-nacos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rocketmq</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-seata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId><version>${project.version}</version></dependency>

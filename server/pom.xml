@@ -39,6 +39,10 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-seata</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rocketmq</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-redis</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-nacos</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-config</artifactId></dependency>

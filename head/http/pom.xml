@@ -18,6 +18,8 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>
