@@ -1,0 +1,202 @@
+package io.mainstay.common.selector;
+
+import io.mainstay.common.selector.SelectorExpression.Equal;
+import io.mainstay.common.selector.SelectorExpression.IsNull;
+import io.mainstay.common.selector.SelectorExpression.Junction;
+import io.mainstay.common.selector.SelectorExpression.Literal;
+import io.mainstay.common.selector.SelectorExpression.Not;
+import io.mainstay.common.selector.SelectorExpression.Ordering;
+import io.mainstay.common.selector.SelectorExpression.Property;
+import io.mainstay.common.selector.SelectorExpression.StringTest;
+import io.mainstay.common.selector.SelectorLexer.Kind;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Parses a selector by recursive descent.
+///
+/// ```
+/// or        = and {OR and}
+/// and       = not {AND not}
+/// not       = NOT not | predicate
+/// predicate = value [(= | <> | < | <= | > | >=) value | IS [NOT] NULL | [NOT] test]
+/// test      = BETWEEN value AND value | IN "(" string {, string} ")"
+///           | (CONTAINS | STARTSWITH | ENDSWITH) string
+/// value     = name | string | [+ | -] number | TRUE | FALSE | "(" or ")"
+/// ```
+final class SelectorParser {
+    private final SelectorLexer lexer;
+    private int depth;
+    private int predicates;
+
+    SelectorParser(String text) {
+        this.lexer = new SelectorLexer(text);
+    }
+
+    Selector parse() {
+        SelectorExpression condition = condition(or());
+        lexer.take(Kind.END, "AND, OR or the end of the expression");
+        return new Selector(condition, predicates);
+    }
+
+    private SelectorExpression or() {
+        return junction("OR", true, () -> junction("AND", false, this::not));
+    }
+
+    private SelectorExpression junction(
+            String keyword, boolean decisive, Supplier<SelectorExpression> operand) {
+        List<SelectorExpression> operands = new ArrayList<>();
+        do {
+            operands.add(operand.get());
+        } while (lexer.accept(keyword));
+        return operands.size() == 1
+                ? operands.getFirst()
+                : new Junction(decisive, operands.stream().map(this::condition).toList());
+    }
+
+    private SelectorExpression not() {
+        return lexer.accept("NOT") ? new Not(condition(nested(this::not))) : predicate();
+    }
+
+    private SelectorExpression nested(Supplier<SelectorExpression> rule) {
+        if (++depth > Selector.MAX_DEPTH) {
+            throw lexer.error("nested deeper than %d levels".formatted(Selector.MAX_DEPTH));
+        }
+        SelectorExpression expression = rule.get();
+        depth--;
+        return expression;
+    }
+
+    private SelectorExpression predicate() {
+        if (++predicates > Selector.MAX_PREDICATES) {
+            throw lexer.error("more than %d conditions; use IN".formatted(Selector.MAX_PREDICATES));
+        }
+        SelectorExpression left = value();
+        if (lexer.accept("=")) {
+            return new Equal(left, value());
+        } else if (lexer.accept("<>")) {
+            return new Not(new Equal(left, value()));
+        } else if (lexer.accept("<")) {
+            return ordering(left, sign -> sign < 0);
+        } else if (lexer.accept("<=")) {
+            return ordering(left, sign -> sign <= 0);
+        } else if (lexer.accept(">")) {
+            return ordering(left, sign -> sign > 0);
+        } else if (lexer.accept(">=")) {
+            return ordering(left, sign -> sign >= 0);
+        } else if (lexer.accept("IS")) {
+            boolean isNegated = lexer.accept("NOT");
+            lexer.expect("NULL");
+            return negateIf(isNegated, new IsNull(left));
+        }
+        return test(left, lexer.accept("NOT"));
+    }
+
+    private SelectorExpression test(SelectorExpression left, boolean isNegated) {
+        if (lexer.accept("BETWEEN")) {
+            return negateIf(isNegated, between(left, isNegated));
+        } else if (lexer.accept("IN")) {
+            return negateIf(isNegated, new StringTest(left, strings()::contains, null));
+        } else if (lexer.accept("CONTAINS")) {
+            return substring(left, isNegated, SubstringSearch::new);
+        } else if (lexer.accept("STARTSWITH")) {
+            return substring(left, isNegated, prefix -> value -> value.startsWith(prefix));
+        } else if (lexer.accept("ENDSWITH")) {
+            return substring(left, isNegated, suffix -> value -> value.endsWith(suffix));
+        } else if (isNegated) {
+            throw lexer.error("expected BETWEEN, IN, CONTAINS, STARTSWITH or ENDSWITH");
+        }
+        return left;
+    }
+
+    private SelectorExpression between(SelectorExpression left, boolean mayBeEmpty) {
+        Ordering low = ordering(left, sign -> sign >= 0);
+        lexer.expect("AND");
+        Ordering high = ordering(left, sign -> sign <= 0);
+        if (!mayBeEmpty
+                && Boolean.TRUE.equals(
+                        new Ordering(low.right(), sign -> sign > 0, high.right())
+                                .evaluate(_ -> null))) {
+            throw lexer.error("the lower bound of BETWEEN is above the upper bound");
+        }
+        return new Junction(false, List.of(low, high));
+    }
+
+    /// An empty pattern or a missing value makes both the test and its negated form false.
+    private SelectorExpression substring(
+            SelectorExpression left,
+            boolean isNegated,
+            Function<String, Predicate<String>> search) {
+        String pattern = lexer.take(Kind.STRING, "a string");
+        if (pattern.isEmpty()) {
+            return new Literal(false);
+        }
+        Predicate<String> test = search.apply(pattern);
+        return new StringTest(left, isNegated ? test.negate() : test, false);
+    }
+
+    private Set<String> strings() {
+        Set<String> strings = new HashSet<>();
+        lexer.expect("(");
+        do {
+            strings.add(lexer.take(Kind.STRING, "a string"));
+        } while (lexer.accept(","));
+        lexer.expect(")");
+        return strings;
+    }
+
+    private Ordering ordering(SelectorExpression left, IntPredicate sign) {
+        return new Ordering(numeric(left), sign, numeric(value()));
+    }
+
+    private SelectorExpression value() {
+        if (lexer.accept("(")) {
+            SelectorExpression inner = nested(this::or);
+            lexer.expect(")");
+            return inner;
+        } else if (lexer.accept("TRUE")) {
+            return new Literal(true);
+        } else if (lexer.accept("FALSE")) {
+            return new Literal(false);
+        } else if (lexer.accept("-")) {
+            return number("-");
+        } else if (lexer.accept("+") || lexer.kind() == Kind.NUMBER) {
+            return number("");
+        }
+        return lexer.kind() == Kind.STRING
+                ? new Literal(lexer.take(Kind.STRING, "a string"))
+                : new Property(lexer.take(Kind.NAME, "a property or a value"));
+    }
+
+    private Literal number(String sign) {
+        Number number = SelectorLexer.parseNumber(sign + lexer.take(Kind.NUMBER, "a number"));
+        if (number == null || Double.isInfinite(number.doubleValue())) {
+            throw lexer.error("the number is out of range");
+        }
+        return new Literal(number);
+    }
+
+    private SelectorExpression numeric(SelectorExpression operand) {
+        if (operand instanceof Property || operand instanceof Literal(Number _)) {
+            return operand;
+        }
+        throw lexer.error("only numbers and properties can be ordered");
+    }
+
+    private SelectorExpression condition(SelectorExpression operand) {
+        if (operand instanceof Literal literal && !(literal.value() instanceof Boolean)) {
+            throw lexer.error("expected a condition, not a value");
+        }
+        return operand;
+    }
+
+    private static SelectorExpression negateIf(boolean isNegated, SelectorExpression expression) {
+        return isNegated ? new Not(expression) : expression;
+    }
+}
