@@ -502,6 +502,7 @@
       <modules>
         <module>it/fixtures/kafka-peer</module>
         <module>it/fixtures/kafka-zookeeper</module>
+        <module>it/fixtures/rocketmq-peer</module>
         <module>it/fixtures/seata-older</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>

@@ -95,6 +95,11 @@ public final class ExamplePaths {
         return target("it/fixtures/kafka-peer");
     }
 
+    /// Apache RocketMQ's server and `mqadmin`.
+    public static Path rocketMqPeer() {
+        return target("it/fixtures/rocketmq-peer");
+    }
+
     /// The broker of the last Kafka release line that needs ZooKeeper.
     public static Path kafkaZooKeeper() {
         return target("it/fixtures/kafka-zookeeper");

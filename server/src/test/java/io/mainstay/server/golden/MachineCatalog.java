@@ -125,7 +125,10 @@ final class MachineCatalog {
                                                                     ClientProtocol.ZOOKEEPER,
                                                                     "10.1.0.0/16",
                                                                     Role.SERVICE,
-                                                                    "default"))))),
+                                                                    "default"))),
+                                            new AccessCommand.PutUser("root", Role.ADMIN, "hash"),
+                                            new AccessCommand.PutAccessKey(
+                                                    "orders", "root", "secret-key"))),
                     GoldenMachine.of(
                                     () -> new RegistryMachine(_ -> {}),
                                     RegistryCommand.class,

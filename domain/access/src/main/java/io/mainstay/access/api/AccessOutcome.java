@@ -24,7 +24,7 @@ public sealed interface AccessOutcome {
         INVALID,
         /// The change would leave users without an admin.
         LAST_ADMIN,
-        /// The namespace is still the home of a user.
+        /// The namespace is still the home of a user, or another user has the access key.
         IN_USE,
         /// A limit of [AccessLimits] is reached.
         LIMIT,

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// A change to users, tokens, namespaces or ports. Secrets are hashed beforehand, so the raft log never
-/// contains a password or token.
+/// contains a password or token. It does contain the secrets of access keys.
 public sealed interface AccessCommand {
 
     /// Creates or updates a user. An existing user keeps its namespaces; a new user is
@@ -146,4 +146,16 @@ public sealed interface AccessCommand {
     record PutToken(String user, String label, String digest) implements AccessCommand {}
 
     record RemoveToken(String user, String label) implements AccessCommand {}
+
+    /// Creates an access key, or replaces its secret. Since 0.3.0.
+    record PutAccessKey(String id, String user, String secret) implements AccessCommand {
+        /// Omits the secret.
+        @Override
+        public String toString() {
+            return "PutAccessKey " + id + " of " + user;
+        }
+    }
+
+    /// Since 0.3.0.
+    record RemoveAccessKey(String id) implements AccessCommand {}
 }

@@ -3,6 +3,7 @@ package io.mainstay.access.command;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
+import io.mainstay.access.command.AccessCommand.PutAccessKey;
 import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
@@ -14,6 +15,7 @@ import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
 import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
+import io.mainstay.access.command.AccessCommand.RemoveAccessKey;
 import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveNetworkRules;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
@@ -50,6 +52,8 @@ import java.nio.ByteBuffer;
 /// 17 RemoveNamespace          name
 /// 18 PutNetworkRules          rules
 /// 19 RemoveNetworkRules       protocols (a count and numbers, 1 byte each), networks
+/// 20 PutAccessKey             id, user, secret
+/// 21 RemoveAccessKey          id
 /// ```
 /// The encoding of a kind never changes, so every existing log stays readable. A different encoding
 /// needs a new kind.
@@ -65,6 +69,8 @@ public final class AccessCommandCodec {
             case PutVhostUser _,
                     PutUserWithHome _,
                     PutHome _,
+                    PutAccessKey _,
+                    RemoveAccessKey _,
                     CreateOrUpdateNamespace _,
                     RemoveNamespace _,
                     PutNetworkRules _,
@@ -96,6 +102,8 @@ public final class AccessCommandCodec {
             case UpgradeHash upgrade -> false;
             case RemoveUser remove -> true;
             case RemoveToken remove -> true;
+            case PutAccessKey put -> false;
+            case RemoveAccessKey remove -> true;
         };
     }
 
@@ -195,6 +203,16 @@ public final class AccessCommandCodec {
                 AccessFieldCodec.protocols(out, remove.protocols());
                 AccessFieldCodec.strings(out, remove.networks());
             }
+            case PutAccessKey put -> {
+                out.write(20);
+                AccessFieldCodec.string(out, put.id());
+                AccessFieldCodec.string(out, put.user());
+                AccessFieldCodec.string(out, put.secret());
+            }
+            case RemoveAccessKey remove -> {
+                out.write(21);
+                AccessFieldCodec.string(out, remove.id());
+            }
             case ClosePorts close -> {
                 out.write(11);
                 AccessFieldCodec.ports(out, close.ports());
@@ -276,6 +294,12 @@ public final class AccessCommandCodec {
             case 19 ->
                     new RemoveNetworkRules(
                             AccessFieldCodec.protocols(in), AccessFieldCodec.strings(in));
+            case 20 ->
+                    new PutAccessKey(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in));
+            case 21 -> new RemoveAccessKey(AccessFieldCodec.string(in));
             default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);
         };
     }

@@ -1,6 +1,7 @@
 package io.mainstay.access.service;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessKeys;
 import io.mainstay.access.api.LoginTokens;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
@@ -48,10 +49,9 @@ public final class AccessDomain implements Domain {
                 .register(
                         LoginTokens.class,
                         new LoginTokenSigner(groups.meta(), machine, signingKey));
-        context.services()
-                .register(
-                        AccessControl.class,
-                        AccessService.open(context.platform(), groups.meta(), machine));
+        AccessService access = AccessService.open(context.platform(), groups.meta(), machine);
+        context.services().register(AccessControl.class, access);
+        context.services().register(AccessKeys.class, new AccessKeyService(machine, access));
         context.services()
                 .register(
                         NamespaceQuota.Lookup.class,

@@ -548,7 +548,7 @@ public final class AccessService implements AccessControl {
         return Secrets.text(PASSWORD_BYTES);
     }
 
-    private static boolean validateName(String name, Consumer<AccessOutcome> done) {
+    static boolean validateName(String name, Consumer<AccessOutcome> done) {
         boolean valid = AccessLimits.isValidName(name);
         if (!valid) {
             done.accept(new Rejected(Reason.INVALID, "name must have " + AccessLimits.NAME_RULE));
@@ -556,7 +556,7 @@ public final class AccessService implements AccessControl {
         return valid;
     }
 
-    private static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
+    static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
         boolean valid = AccessLimits.isValidRabbitName(name);
         if (!valid) {
             done.accept(
@@ -566,8 +566,7 @@ public final class AccessService implements AccessControl {
         return valid;
     }
 
-    private void propose(AccessCommand command, Consumer<AccessOutcome> done) {
-
+    void propose(AccessCommand command, Consumer<AccessOutcome> done) {
         commands.submit(
                 AccessCommandCodec.level(command),
                 AccessCommandCodec.encode(command),

@@ -1,5 +1,6 @@
 package io.mainstay.access.state;
 
+import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Done;
@@ -16,6 +17,7 @@ import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
+import io.mainstay.access.command.AccessCommand.PutAccessKey;
 import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
@@ -27,6 +29,7 @@ import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
 import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
+import io.mainstay.access.command.AccessCommand.RemoveAccessKey;
 import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveNetworkRules;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
@@ -60,6 +63,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
     private final TreeMap<String, Map<Quota, Long>> storedNamespaces = new TreeMap<>();
+    private final TreeMap<String, AccessKey> accessKeys = new TreeMap<>();
     private PortAuthPolicy ports = PortAuthPolicy.OPEN;
     private NetworkRules rules = NetworkRules.NONE;
     private long revision;
@@ -130,6 +134,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                     case RemoveUser remove -> removeUser(offset, remove);
                     case PutToken put -> putToken(offset, put);
                     case RemoveToken remove -> removeToken(offset, remove);
+                    case PutAccessKey put -> putAccessKey(offset, timeMs, put);
+                    case RemoveAccessKey remove ->
+                            accessKeys.remove(remove.id()) == null
+                                    ? new NotFound()
+                                    : recordChange(offset);
                 };
         return Applied.of(outcome);
     }
@@ -426,6 +435,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                             + " is the last admin and cannot be removed while other users exist");
         }
         users.remove(remove.name());
+        accessKeys.values().removeIf(key -> key.user().equals(remove.name()));
         if (users.isEmpty()) {
             ports = ports.withoutUsers();
         }
@@ -459,6 +469,24 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
+    private AccessOutcome putAccessKey(long offset, long timeMs, PutAccessKey put) {
+        if (!users.containsKey(put.user())) {
+            return new NotFound();
+        }
+        AccessKey old = accessKeys.get(put.id());
+        if (old != null && !old.user().equals(put.user())) {
+            return new Rejected(
+                    Reason.IN_USE,
+                    "access key '" + put.id() + "' belongs to user '" + old.user() + "'");
+        }
+        if (old == null && accessKeys.size() >= AccessKey.MAX_KEYS) {
+            return new Rejected(
+                    Reason.LIMIT, "the limit of " + AccessKey.MAX_KEYS + " access keys is reached");
+        }
+        accessKeys.put(put.id(), new AccessKey(put.id(), put.user(), put.secret(), timeMs));
+        return recordChange(offset);
+    }
+
     private boolean hasOtherAdmin(String name) {
         return users.values().stream()
                 .anyMatch(user -> user.role() == Role.ADMIN && !user.name().equals(name));
@@ -473,7 +501,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     @Override
     public void publish(long appliedOffset) {
         if (changed) {
-            view = AccessView.of(revision, users, ports, storedNamespaces, rules);
+            view = AccessView.of(revision, users, ports, storedNamespaces, rules, accessKeys);
             changed = false;
             listeners.forEach(Runnable::run);
         }
@@ -484,15 +512,17 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         sink.write(
                 ByteBuffer.wrap(
                         AccessSnapshotCodec.encode(
-                                revision, users, ports, storedNamespaces, rules)));
+                                revision, users, ports, storedNamespaces, rules, accessKeys)));
     }
 
     @Override
     public void restore(int version, StoredInput section) {
         users.clear();
+        accessKeys.clear();
         storedNamespaces.clear();
         AccessSnapshotCodec.Metadata metadata =
-                AccessSnapshotCodec.decode(version, section.rest(), users, storedNamespaces);
+                AccessSnapshotCodec.decode(
+                        version, section.rest(), users, storedNamespaces, accessKeys);
         revision = metadata.revision();
         ports = metadata.ports();
         rules = metadata.rules();
@@ -506,14 +536,16 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     @Override
     public int writtenVersion() {
-        return AccessSnapshotCodec.writtenVersion(storedNamespaces, rules);
+        return AccessSnapshotCodec.writtenVersion(storedNamespaces, rules, accessKeys);
     }
 
     /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         long digest = 0xcbf29ce484222325L;
-        for (byte b : AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces, rules)) {
+        for (byte b :
+                AccessSnapshotCodec.encode(
+                        revision, users, ports, storedNamespaces, rules, accessKeys)) {
             digest = (digest ^ (b & 0xff)) * 0x100000001b3L;
         }
         return digest;

@@ -1,5 +1,6 @@
 package io.mainstay.access.state;
 
+import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
@@ -30,22 +31,32 @@ import java.util.TreeMap;
 ///
 /// Version 7 ends with the network rules, and is written only if there are any.
 ///
+/// Version 8 ends with `1, id, user, secret, changed` for each access key, then `0`. It is written
+/// only if there are any.
+///
 /// Older versions are read but not written. Version 4 lacks [AuthPort#ZOOKEEPER], which is read as
 /// closed if all other ports were. Version 3 lacks ports: all are closed if users exist. Version 2
 /// also lacks tags, and version 1 also lacks namespaces.
 final class AccessSnapshotCodec {
 
-    static final int VERSION = 7;
+    static final int VERSION = 8;
 
     private static final int VERSION_WITHOUT_NAMESPACES = 5;
     private static final int VERSION_WITHOUT_RULES = 6;
+    private static final int VERSION_WITHOUT_KEYS = 7;
 
     private AccessSnapshotCodec() {}
 
     /// Returns the lowest version that can represent the state.
-    static int writtenVersion(SortedMap<String, Map<Quota, Long>> namespaces, NetworkRules rules) {
-        if (!rules.all().isEmpty()) {
+    static int writtenVersion(
+            SortedMap<String, Map<Quota, Long>> namespaces,
+            NetworkRules rules,
+            SortedMap<String, AccessKey> accessKeys) {
+        if (!accessKeys.isEmpty()) {
             return VERSION;
+        }
+        if (!rules.all().isEmpty()) {
+            return VERSION_WITHOUT_KEYS;
         }
         return namespaces.isEmpty() ? VERSION_WITHOUT_NAMESPACES : VERSION_WITHOUT_RULES;
     }
@@ -55,8 +66,9 @@ final class AccessSnapshotCodec {
             SortedMap<String, UserRecord> users,
             PortAuthPolicy ports,
             SortedMap<String, Map<Quota, Long>> namespaces,
-            NetworkRules rules) {
-        int version = writtenVersion(namespaces, rules);
+            NetworkRules rules,
+            SortedMap<String, AccessKey> accessKeys) {
+        int version = writtenVersion(namespaces, rules, accessKeys);
         boolean hasNamespaces = version > VERSION_WITHOUT_NAMESPACES;
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         AccessFieldCodec.number(out, revision);
@@ -95,18 +107,29 @@ final class AccessSnapshotCodec {
         if (version > VERSION_WITHOUT_RULES) {
             AccessFieldCodec.rules(out, rules.all());
         }
+        if (version > VERSION_WITHOUT_KEYS) {
+            for (AccessKey key : accessKeys.values()) {
+                out.write(1);
+                AccessFieldCodec.string(out, key.id());
+                AccessFieldCodec.string(out, key.user());
+                AccessFieldCodec.string(out, key.secret());
+                AccessFieldCodec.number(out, key.changedMs());
+            }
+            out.write(0);
+        }
         return out.toByteArray();
     }
 
-    /// The contents of a snapshot other than the users and namespaces.
+    /// The contents of a snapshot other than the users, namespaces and access keys.
     record Metadata(long revision, PortAuthPolicy ports, NetworkRules rules) {}
 
-    /// Decodes a snapshot into `users` and `storedNamespaces`, which must be empty.
+    /// Decodes a snapshot into the three maps, which must be empty.
     static Metadata decode(
             int version,
             ByteBuffer in,
             SortedMap<String, UserRecord> users,
-            SortedMap<String, Map<Quota, Long>> storedNamespaces) {
+            SortedMap<String, Map<Quota, Long>> storedNamespaces,
+            SortedMap<String, AccessKey> accessKeys) {
         Check.that(
                 version >= 1 && version <= VERSION,
                 "Unsupported access snapshot version %d",
@@ -154,6 +177,15 @@ final class AccessSnapshotCodec {
                 version > VERSION_WITHOUT_RULES
                         ? new NetworkRules(AccessFieldCodec.rules(in))
                         : NetworkRules.NONE;
+        while (version > VERSION_WITHOUT_KEYS && in.get() != 0) {
+            AccessKey key =
+                    new AccessKey(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in),
+                            in.getLong());
+            accessKeys.put(key.id(), key);
+        }
         return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports, rules);
     }
 

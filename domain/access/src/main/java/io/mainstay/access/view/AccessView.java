@@ -1,5 +1,6 @@
 package io.mainstay.access.view;
 
+import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
@@ -26,17 +27,25 @@ public record AccessView(
         PortAuthPolicy ports,
         Map<String, Principal> tokens,
         SortedMap<String, Map<Quota, Long>> namespaces,
-        NetworkRules rules) {
+        NetworkRules rules,
+        SortedMap<String, AccessKey> accessKeys) {
 
     public static final AccessView EMPTY =
-            of(0, new TreeMap<>(), PortAuthPolicy.OPEN, new TreeMap<>(), NetworkRules.NONE);
+            of(
+                    0,
+                    new TreeMap<>(),
+                    PortAuthPolicy.OPEN,
+                    new TreeMap<>(),
+                    NetworkRules.NONE,
+                    new TreeMap<>());
 
     public static AccessView of(
             long revision,
             SortedMap<String, UserRecord> users,
             PortAuthPolicy ports,
             SortedMap<String, Map<Quota, Long>> namespaces,
-            NetworkRules rules) {
+            NetworkRules rules,
+            SortedMap<String, AccessKey> accessKeys) {
         Map<String, Principal> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
             Principal principal = user.principal();
@@ -48,7 +57,8 @@ public record AccessView(
                 ports,
                 Collections.unmodifiableMap(tokens),
                 Collections.unmodifiableSortedMap(new TreeMap<>(namespaces)),
-                rules);
+                rules,
+                Collections.unmodifiableSortedMap(new TreeMap<>(accessKeys)));
     }
 
     /// Returns the public view of a user, without secrets.

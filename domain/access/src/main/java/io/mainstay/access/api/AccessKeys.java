@@ -1,0 +1,25 @@
+package io.mainstay.access.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Manages the [access keys][AccessKey] of users. Removing a user removes its keys. Thread-safe and
+/// non-blocking.
+public interface AccessKeys {
+
+    /// A key with its user, both of one revision.
+    record Credential(AccessKey key, Principal principal) {}
+
+    /// Returns all keys, sorted by id.
+    List<AccessKey> all();
+
+    @Nullable Credential find(String id);
+
+    /// Creates a key or replaces its secret. Rejected if another user has a key with this id, and
+    /// until an upgrade to 0.3.0 is finalized.
+    void put(String id, String user, String secret, Consumer<AccessOutcome> done);
+
+    void remove(String id, Consumer<AccessOutcome> done);
+}
