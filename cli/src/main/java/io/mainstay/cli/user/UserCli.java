@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
     SetUserNamespacesCommand.class,
     ChangePasswordCommand.class,
     UserTokenCli.class,
+    AccessKeyCli.class,
     UserLimitCli.class
 })
 public final class UserCli {

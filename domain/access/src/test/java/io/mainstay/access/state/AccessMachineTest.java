@@ -532,4 +532,25 @@ class AccessMachineTest {
         assertThat(machine.view().rules().all()).isEmpty();
         assertThat(machine.writtenVersion()).isLessThan(machine.snapshotVersion());
     }
+
+    @Test
+    void accessKeyBelongsToOneUserAndIsRemovedWithIt() {
+        AccessMachine machine = new AccessMachine();
+        var put = new AccessCommand.PutAccessKey("key", "shop", "hidden-secret");
+        apply(machine, new PutUser("root", Role.ADMIN, "h"));
+        assertThat(apply(machine, put)).isInstanceOf(AccessOutcome.NotFound.class);
+        apply(machine, new PutUser("shop", Role.SERVICE, "h"));
+        apply(machine, put);
+        assertThat(apply(machine, new AccessCommand.PutAccessKey("key", "root", "other")))
+                .isInstanceOf(Rejected.class);
+        assertThat(restored(machine).view().accessKeys())
+                .containsOnlyKeys("key")
+                .isEqualTo(machine.view().accessKeys());
+        assertThat(put + " " + machine.view()).doesNotContain("hidden-secret");
+
+        apply(machine, new RemoveUser("shop"));
+        apply(machine, new PutUser("shop", Role.SERVICE, "h"));
+        assertThat(machine.view().accessKeys()).isEmpty();
+        assertThat(machine.writtenVersion()).isEqualTo(5);
+    }
 }

@@ -670,6 +670,74 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/access-keys:
+    get:
+      tags: [users]
+      operationId: accessKeys
+      summary: "Lists the access keys of RocketMQ clients, without their secrets. Requires the ADMIN role."
+      parameters:
+        - { name: user, in: query, description: "Selects the keys of one user.", schema: { type: string } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/AccessKey" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/access-keys/{id}:
+    parameters:
+      - { name: id, in: path, required: true, schema: { type: string } }
+    put:
+      tags: [users]
+      operationId: putAccessKey
+      summary: "Creates an access key, or replaces its secret. Requires the ADMIN role."
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [user]
+              properties:
+                user: { type: string, description: "The user whose permissions the key has." }
+                secret: { type: string, description: "7 to 256 characters; generated if absent." }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedAccessKey" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/Exists" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [users]
+      operationId: removeAccessKey
+      summary: "Revokes an access key. Requires the ADMIN role."
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/namespaces:
     get:
       tags: [namespaces]
@@ -4480,6 +4548,23 @@ components:
         name: { type: string }
         password: { type: string, description: Present only if the node generated the password. }
         revision: { type: integer, description: Raft offset of the change. }
+    AccessKey:
+      description: "An access key, without its secret."
+      type: object
+      required: [id, user, changedMs]
+      properties:
+        id: { type: string }
+        user: { type: string }
+        changedMs: { type: integer, description: "The Unix time at which the secret was set." }
+    ChangedAccessKey:
+      description: "An access key that was just created or changed."
+      type: object
+      required: [id, user, revision]
+      properties:
+        id: { type: string }
+        user: { type: string }
+        secret: { type: string, description: "Present only if the node generated it. It cannot be read again." }
+        revision: { type: integer }
     CreatedToken:
       description: A token that was just created. It cannot be read again.
       type: object

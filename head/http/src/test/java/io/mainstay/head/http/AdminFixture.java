@@ -1,6 +1,8 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessKeys;
+import io.mainstay.access.service.AccessKeyService;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.common.NodeServices;
@@ -170,6 +172,7 @@ public final class AdminFixture implements AutoCloseable {
         services.register(ServiceRegistry.class, registry);
         services.register(PushEngine.class, registry.pushEngine());
         services.register(AccessControl.class, access);
+        services.register(AccessKeys.class, new AccessKeyService(users, access));
         services.register(Messaging.class, messaging);
         services.register(BrokerDefinitions.class, definitions);
         services.register(NodeStatus.class, new StubNodeStatus());

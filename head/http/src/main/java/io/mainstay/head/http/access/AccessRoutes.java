@@ -1,6 +1,7 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -28,6 +29,7 @@ public final class AccessRoutes {
                 new UserCalls(access, !context.loopback(), messaging, ports::closedByNewUser)
                         .routes());
         routes.addAll(new CredentialCalls(access, context.logins()).routes());
+        routes.addAll(new AccessKeyCalls(access, context.get(AccessKeys.class)).routes());
         routes.addAll(
                 new NamespaceCalls(
                                 access, new NamespaceUsage(context), context.find(Documents.class))

@@ -34,7 +34,7 @@ final class UserChangeResponses {
         switch (outcome) {
             case AccessOutcome.Done(long revision) -> request.respond(status, body.apply(revision));
             case AccessOutcome.NotFound notFound ->
-                    request.respondError(404, "no-user", "user or token not found", "");
+                    request.respondError(404, "no-user", "user, token or access key not found", "");
             case AccessOutcome.Rejected rejected ->
                     request.respondError(
                             switch (rejected.reason()) {

@@ -1,0 +1,85 @@
+package io.mainstay.head.http.access;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessKeys;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.List;
+
+/// `/api/v1/access-keys`: manages the keys with which RocketMQ clients sign their requests.
+record AccessKeyCalls(AccessControl access, AccessKeys keys) {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String KEYS = "/api/v1/access-keys";
+    private static final String KEY = KEYS + "/{id}";
+
+    List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        KEYS,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.pageOf(AccessKeyJson.class),
+                        this::list),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        KEY,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedAccessKeyJson.class),
+                        request -> request.readBody(BODY_BYTES, body -> put(request, body))),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        KEY,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedJson.class),
+                        this::remove));
+    }
+
+    private void list(AdminRequest request) throws BadRequestException {
+        String user = request.query("user", "");
+        List<AccessKeyJson> found =
+                keys.all().stream()
+                        .filter(key -> user.isEmpty() || key.user().equals(user))
+                        .map(AccessKeyJson::of)
+                        .toList();
+        ListPager.of(AccessKeyJson.class, AccessKeyJson::id).respond(request, found);
+    }
+
+    private void put(AdminRequest request, JsonRequestBody body) throws BadRequestException {
+        String id = request.pathParam(0);
+        String user = body.requiredString("user");
+        String requested = body.string("secret");
+        body.rejectUnknownFields();
+        if (request.isCreateOnly() && keys.find(id) != null) {
+            UserChangeResponses.respondExists(request, "access key " + id + " already exists");
+            return;
+        }
+        String secret = requested == null ? access.newToken() : requested;
+        String generated = requested == null ? secret : null;
+        keys.put(
+                id,
+                user,
+                secret,
+                UserChangeResponses.responder(
+                        request,
+                        "access key " + id + " of " + user,
+                        200,
+                        revision -> new ChangedAccessKeyJson(id, user, generated, revision)));
+    }
+
+    private void remove(AdminRequest request) {
+        String id = request.pathParam(0);
+        keys.remove(
+                id,
+                UserChangeResponses.responder(
+                        request, "removal of access key " + id, 200, ChangedJson::new));
+    }
+}
