@@ -16,8 +16,10 @@ import io.mainstay.testkit.TestNode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -232,6 +234,59 @@ class SealedSegmentsTest {
                         }
                         return latest.isEmpty();
                     });
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void heldRecordsSurviveSealingTransferBackupAndRecovery() throws Exception {
+        Path third = directory.resolve("n3");
+        List<String> values =
+                IntStream.range(0, 5_000)
+                        .mapToObj(i -> i == 7 ? largeText(1) : "held " + i)
+                        .toList();
+        try (var cluster = TestCluster.processes(directory, 3, SMALL_JOURNAL, "groups.data=1")) {
+            cluster.awaitBalanced();
+            DelayedDeliveryTest.create(cluster.node(1), "held", true);
+            NodeProcess node = cluster.node(3);
+            node.kill();
+            long dueMs = System.currentTimeMillis() + TIMEOUT.toMillis();
+            try (var producer =
+                    KafkaClientsTest.producer(cluster.node(1), "max.request.size", 5 << 20)) {
+                for (String value : values) {
+                    var _ =
+                            producer.send(
+                                    DelayedDeliveryTest.record(
+                                            "held",
+                                            value,
+                                            DelayedDeliveryTest.DELIVER_AT,
+                                            dueMs++));
+                }
+            }
+            produce(cluster.node(1), 0, 1_200);
+            awaitMetric(cluster.node(1), "segments_files", files -> files > 0);
+            node.restart();
+            Conditions.await(
+                    "the transfer",
+                    TIMEOUT,
+                    () -> node.process().log().contains("bytes of messages"));
+            cluster.awaitBalanced();
+            assertSucceeds("backup", directory + "/backup", "--server", cluster.node(1).httpUrl());
+            for (NodeProcess each : cluster.nodes()) {
+                Assumptions.assumeTrue(
+                        metric(each, "topic_held_released_total") == 0,
+                        "the records were due before the backup");
+                each.kill();
+            }
+        }
+        assertSucceeds("cluster", "recover", "--data", third + "/data", "--yes");
+        assertSucceeds("restore", directory + "/backup", "--data", directory + "/restored/data");
+        for (Path home : List.of(third, directory.resolve("restored"))) {
+            try (EmbeddedNode node = EmbeddedNode.start(home, SMALL_JOURNAL, "groups.data=1")) {
+                var records = DelayedDeliveryTest.read(node, "held", values.size());
+                assertThat(records.stream().map(ConsumerRecord::value).toList().equals(values))
+                        .isTrue();
+            }
         }
     }
 

@@ -53,6 +53,8 @@ public enum MachineId {
     SIGNING_KEY(26, FormatLevel.V0_3),
     /// The segments that a raft group has in the object store; in the data groups.
     TIERS(30, FormatLevel.V0_3),
+    /// Locks of orderly consumers on partitions; in the data groups.
+    QUEUE_LOCKS(31, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

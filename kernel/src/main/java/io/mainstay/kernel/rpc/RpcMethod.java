@@ -75,6 +75,8 @@ public record RpcMethod<Q, A>(
         public static final int TOPIC_OFFSET_FOR_TIME = 144;
         public static final int TOPIC_VERIFY_TRANSACTION = 145;
         public static final int TOPIC_LIST_GROUPS = 146;
+        public static final int HELD_READ = 170;
+        public static final int HELD_CHECK = 171;
 
         public static final int DIRECTORY_REPORT = 110;
 

@@ -127,8 +127,8 @@ final class TimerRun {
         return longs;
     }
 
-    /// Removes and returns a timer; `null` if it is not in this run.
-    @Nullable Timer remove(long dueMs, long key) {
+    /// Returns a timer, and removes it if `removes`; `null` if it is not in this run.
+    @Nullable Timer find(long dueMs, long key, boolean removes) {
         int index = blockOf(dueMs, key);
         if (index < 0) {
             return null;
@@ -146,7 +146,10 @@ final class TimerRun {
                             dueMs,
                             key);
             if (order == 0) {
-                return block.isRemoved(middle) ? null : remove(index, middle, longs);
+                if (block.isRemoved(middle)) {
+                    return null;
+                }
+                return removes ? remove(index, middle, longs) : timer(longs, middle);
             }
             if (order < 0) {
                 low = middle + 1;

@@ -122,16 +122,27 @@ public final class Timers {
 
     /// Removes and returns a timer that has fired or was canceled; `null` if there is none.
     public @Nullable Timer remove(long dueMs, long key) {
+        return find(dueMs, key, true);
+    }
+
+    /// Returns the timer with this time and key; `null` if there is none.
+    public @Nullable Timer find(long dueMs, long key) {
+        return find(dueMs, key, false);
+    }
+
+    private @Nullable Timer find(long dueMs, long key, boolean removes) {
         Timer probe = new Timer(dueMs, key, 0);
         Timer found = table.ceiling(probe);
         if (found != null && found.compareTo(probe) == 0) {
-            table.remove(found);
+            if (removes) {
+                table.remove(found);
+            }
             return found;
         }
         for (TimerRun run : runs()) {
-            Timer removed = run.remove(dueMs, key);
-            if (removed != null) {
-                return removed;
+            Timer inRun = run.find(dueMs, key, removes);
+            if (inRun != null) {
+                return inRun;
             }
         }
         return null;

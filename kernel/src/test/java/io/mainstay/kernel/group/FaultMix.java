@@ -151,6 +151,13 @@ public final class FaultMix {
                 });
     }
 
+    /// Keeps the nodes' clocks within a millisecond of each other.
+    public FaultMix withoutClockSkew() {
+        clockSkewMs = 1;
+        clockJumpMs = 1;
+        return this;
+    }
+
     /// Returns a mix whose only faults are leader resignations.
     ///
     /// @param resignMs mean time between two resignations

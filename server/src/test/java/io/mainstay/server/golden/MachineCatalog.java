@@ -44,6 +44,7 @@ import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.GroupSettingCommand;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.command.QueueLockCommand;
 import io.mainstay.topics.command.QuotaCommand;
 import io.mainstay.topics.command.ShareCommand;
 import io.mainstay.topics.command.TopicMetadataCommand;
@@ -53,6 +54,7 @@ import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
+import io.mainstay.topics.state.QueueLocksMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.state.TopicsMachine;
@@ -251,6 +253,11 @@ final class MachineCatalog {
                             ShareCommand.class,
                             ShareCommand::encode,
                             _ -> ShareCommand.LEVEL),
+                    GoldenMachine.of(
+                            QueueLocksMachine::new,
+                            QueueLockCommand.class,
+                            QueueLockCommand::encode,
+                            _ -> QueueLockCommand.LEVEL),
                     GoldenMachine.of(
                             GroupSettingsMachine::new,
                             GroupSettingCommand.class,

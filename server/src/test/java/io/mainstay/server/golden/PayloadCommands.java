@@ -3,6 +3,8 @@ package io.mainstay.server.golden;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.command.DeferredBatch;
+import io.mainstay.topics.command.HeldCommandCodec;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommandCodec;
 
@@ -57,6 +59,10 @@ final class PayloadCommands {
                             c.partition(), c.leaderEpoch(), c.end(), batch(0, c.header()));
             case PartitionCommand.CheckedAppend c ->
                     PartitionCommandCodec.checked(encode(c.append()), c.transaction(), c.check());
+            case PartitionCommand.Defer c -> encodeDefer(c);
+            case PartitionCommand.Release c ->
+                    HeldCommandCodec.release(encode(c.append()), c.number());
+            case PartitionCommand.Decide c -> HeldCommandCodec.decide(c);
             case PartitionCommand.Open c -> PartitionCommandCodec.open(c.partition());
             case PartitionCommand.Delete c -> PartitionCommandCodec.delete(c.partition());
             case PartitionCommand.Truncate c ->
@@ -68,6 +74,21 @@ final class PayloadCommands {
                     PartitionCommandCodec.finishCompaction(
                             c.partition(), c.pass(), c.start(), c.end(), c.batches());
         };
+    }
+
+    private static ByteBuffer encodeDefer(PartitionCommand.Defer defer) {
+        ByteBuffer original = batch(0, defer.header());
+        PartitionCommand.Append now = defer.immediate();
+        var parts =
+                defer.parts().stream()
+                        .map(part -> new DeferredBatch.Part(part.hold(), original))
+                        .toList();
+        return HeldCommandCodec.defer(
+                defer.partition(),
+                now == null ? 0 : now.leaderEpoch(),
+                defer.check(),
+                original,
+                new DeferredBatch(now == null ? null : batch(0, now.header()), parts));
     }
 
     /// The header of a Kafka record batch, which is all that the state machine reads.

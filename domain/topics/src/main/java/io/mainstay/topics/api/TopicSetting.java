@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/// The settings of a topic: the keys of Kafka 4.4, with its types and defaults.
+/// The settings of a topic: the keys of Kafka 4.4, with its types and defaults, and Mainstay's own
+/// `delayed.delivery.enable`.
 ///
 /// The ranges are also Kafka's, except where release 0.2.0 accepted further values. Keys for
 /// Kafka's segment files and replica moves are stored and reported because tools
@@ -87,6 +88,11 @@ public enum TopicSetting {
             AllowedValues.SWITCH,
             "false",
             "Whether share groups may write their dead letters to this topic."),
+    DELAYED_DELIVERY_ENABLE(
+            "delayed.delivery.enable",
+            AllowedValues.SWITCH,
+            "false",
+            "Whether Kafka producers may delay records with the headers mainstay-delay-ms and mainstay-deliver-at."),
     MAX_COMPACTION_LAG_MS(
             "max.compaction.lag.ms",
             AllowedValues.longs(-1),
@@ -212,6 +218,11 @@ public enum TopicSetting {
 
     public String key() {
         return key;
+    }
+
+    /// Whether Kafka lacks this key.
+    public boolean isExtension() {
+        return this == DELAYED_DELIVERY_ENABLE;
     }
 
     public Kind kind() {

@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 ///     in release 0.2.0: `compression.type`, timestamp bounds and `min.insync.replicas` have no
 ///     effect
 /// @param arrivalMarks by partition, for those that have had a future timestamp
+/// @param serials by partition, ascending: numbers from 1 that are never reused in the cluster, for
+///     [MessageId]s. Partitions get them from format level 5 on
 public record TopicView(
         String namespace,
         String name,
@@ -27,11 +29,25 @@ public record TopicView(
         List<Integer> raftGroups,
         Map<String, String> settings,
         boolean legacy,
-        Map<Integer, ArrivalMark> arrivalMarks) {
+        Map<Integer, ArrivalMark> arrivalMarks,
+        List<Integer> serials) {
 
     public TopicView(
             String name, UUID id, int number, List<Integer> groups, Map<String, String> settings) {
-        this(NamespaceName.DEFAULT, name, id, number, groups, settings, false, Map.of());
+        this(NamespaceName.DEFAULT, name, id, number, groups, settings, false, Map.of(), List.of());
+    }
+
+    public TopicView withSerials(List<Integer> assigned) {
+        return new TopicView(
+                namespace,
+                name,
+                id,
+                number,
+                raftGroups,
+                settings,
+                legacy,
+                arrivalMarks,
+                List.copyOf(assigned));
     }
 
     /// Returns the [QualifiedName], which is unique in the cluster.

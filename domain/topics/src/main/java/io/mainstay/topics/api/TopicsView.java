@@ -23,6 +23,10 @@ public final class TopicsView {
 
     private final Map<Integer, TopicView> byNumber = new HashMap<>();
     private final Map<String, TopicsView> byNamespace = new HashMap<>();
+
+    /// By the first serial of each run of consecutive ones.
+    private final TreeMap<Integer, TopicView> bySerial = new TreeMap<>();
+
     private final int created;
 
     /// Creates the view of the cluster.
@@ -52,6 +56,13 @@ public final class TopicsView {
         for (TopicView topic : byName.values()) {
             byId.put(topic.id(), topic);
             byNumber.put(topic.number(), topic);
+            int next = -1;
+            for (int serial : topic.serials()) {
+                if (serial != next) {
+                    bySerial.put(serial, topic);
+                }
+                next = serial + 1;
+            }
         }
     }
 
@@ -82,6 +93,12 @@ public final class TopicsView {
 
     public @Nullable TopicView topic(UUID id) {
         return byId.get(id);
+    }
+
+    /// Returns the only topic that may have a partition with this serial.
+    @Nullable TopicView topicNearSerial(int serial) {
+        Map.Entry<Integer, TopicView> run = bySerial.floorEntry(serial);
+        return run == null ? null : run.getValue();
     }
 
     /// Looks up the topic that has the partition with that id.

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 final class BatchRewriter {
 
     /// Length, attributes, timestamp delta and offset delta of a record.
-    private static final int MAX_HEAD_BYTES = 5 + 1 + 10 + 5;
+    static final int MAX_HEAD_BYTES = 5 + 1 + 10 + 5;
 
     private BatchRewriter() {}
 
@@ -30,15 +30,7 @@ final class BatchRewriter {
                 OutputStream out = target.wrapForOutput(sink, (byte) BatchHeader.MAGIC)) {
             for (int index = 0; index <= header.lastOffsetDelta() && !sink.overflowed; index++) {
                 cursor.readHead();
-                int headBytes =
-                        1
-                                + ByteUtils.sizeOfVarlong(cursor.timestampDelta())
-                                + ByteUtils.sizeOfVarint(index);
-                ByteUtils.writeVarint(headBytes + (int) cursor.remaining(), scratch.clear());
-                ByteUtils.writeVarlong(cursor.timestampDelta(), scratch.put(cursor.attributes()));
-                ByteUtils.writeVarint(index, scratch);
-                out.write(scratch.array(), 0, scratch.position());
-                cursor.copyBody(out);
+                copyRecord(cursor, index, scratch, out);
             }
         }
         if (sink.overflowed) {
@@ -48,6 +40,20 @@ final class BatchRewriter {
         int attributes = (header.attributes() & ~BatchHeader.CODEC_MASK) | target.type().id;
         return written.putShort(BatchHeader.ATTRIBUTES_AT, (short) attributes)
                 .putInt(BatchHeader.LENGTH_AT, written.limit() - BatchHeader.BEFORE_LENGTH_BYTES);
+    }
+
+    /// Writes the record whose head was just read, with `index` as its offset delta.
+    static void copyRecord(RecordCursor cursor, int index, ByteBuffer scratch, OutputStream out)
+            throws IOException {
+        int headBytes =
+                1
+                        + ByteUtils.sizeOfVarlong(cursor.timestampDelta())
+                        + ByteUtils.sizeOfVarint(index);
+        ByteUtils.writeVarint(headBytes + (int) cursor.remaining(), scratch.clear());
+        ByteUtils.writeVarlong(cursor.timestampDelta(), scratch.put(cursor.attributes()));
+        ByteUtils.writeVarint(index, scratch);
+        out.write(scratch.array(), 0, scratch.position());
+        cursor.copyBody(out);
     }
 
     /// Discards bytes beyond the limit. It does not throw, so that a codec always closes cleanly

@@ -46,7 +46,7 @@ public record BatchHeader(
     /// The length of the prefix that `length` does not count.
     public static final int BEFORE_LENGTH_BYTES = 12;
 
-    private static final int LAST_OFFSET_DELTA_AT = 23;
+    public static final int LAST_OFFSET_DELTA_AT = 23;
     public static final int BASE_TIMESTAMP_AT = 27;
     public static final int MAX_TIMESTAMP_AT = 35;
     private static final int PRODUCER_ID_AT = 43;
@@ -80,6 +80,14 @@ public record BatchHeader(
     /// Returns the codec id of the batch that starts at the buffer's position.
     public static int codec(ByteBuffer batch) {
         return batch.getShort(batch.position() + ATTRIBUTES_AT) & CODEC_MASK;
+    }
+
+    /// Removes the producer id, epoch and sequence number. The caller updates the CRC.
+    public static void clearProducer(ByteBuffer batch) {
+        int at = batch.position();
+        batch.putLong(at + PRODUCER_ID_AT, -1)
+                .putShort(at + PRODUCER_EPOCH_AT, (short) -1)
+                .putInt(at + SEQUENCE_AT, -1);
     }
 
     public boolean hasProducer() {

@@ -1,6 +1,11 @@
 package io.mainstay.topics.command;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.topics.api.Hold;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// A command for [PartitionsMachine]. It identifies a partition by the id assigned by `meta`, the
 /// cluster's metadata raft group. An id is never reused.
@@ -76,6 +81,54 @@ public sealed interface PartitionCommand {
     ///     missing
     record FinishCompaction(long partition, int pass, long start, long end, int batches)
             implements PartitionCommand {}
+
+    /// Stores a producer's batch of which some or all records are held. The base offset of the reply
+    /// is the number of the last part.
+    ///
+    /// @param header of the producer's batch, whose sequence numbers cover all parts
+    /// @param immediate the records that are not held
+    record Defer(
+            long partition,
+            SequenceCheck check,
+            BatchHeader header,
+            List<HeldPart> parts,
+            @Nullable Append immediate)
+            implements PartitionCommand {}
+
+    /// A batch to hold.
+    record HeldPart(Hold hold, long address, int bytes) {}
+
+    /// Replaces a held batch with an appended copy, if it is due and the next in order.
+    record Release(long number, Append append) implements PartitionCommand {}
+
+    /// Changes or deletes a held batch.
+    ///
+    /// @param delayMs the time until it is due again
+    record Decide(long partition, Decision decision, long number, long token, long delayMs)
+            implements PartitionCommand {}
+
+    /// The change that a [Decide] makes.
+    enum Decision implements NumberedEnum {
+        COMMIT(1),
+        ROLL_BACK(2),
+        RECALL(3),
+        RESCHEDULE(4),
+        CHECK_SENT(5),
+        LAST_CHECK_SENT(6),
+        /// No producer was connected.
+        CHECK_SKIPPED(7);
+
+        private final int number;
+
+        Decision(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+    }
 
     /// The type of a transaction marker; `NONE` for a data batch.
     enum TransactionEnd implements NumberedEnum {

@@ -5,15 +5,20 @@ import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
+import io.mainstay.topics.command.PartitionCommand.Decide;
+import io.mainstay.topics.command.PartitionCommand.Defer;
 import io.mainstay.topics.command.PartitionCommand.Delete;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
+import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
+import io.mainstay.topics.command.PartitionCommand.Release;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommand.Truncate;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Encodes and decodes a [PartitionCommand].
 ///
@@ -28,7 +33,7 @@ import java.nio.ByteBuffer;
 /// overwritten when the batch is read.
 public final class PartitionCommandCodec {
 
-    /// The format level of all commands but [CheckedAppend].
+    /// The format level of all commands but [CheckedAppend] and those of [HeldCommandCodec].
     public static final int LEVEL = 2;
 
     private static final byte APPEND = 1;
@@ -54,7 +59,12 @@ public final class PartitionCommandCodec {
 
     /// The format level that a node needs to read a command.
     public static int level(PartitionCommand command) {
-        return command instanceof CheckedAppend ? FormatLevel.V0_3 : LEVEL;
+        return command instanceof CheckedAppend
+                        || command instanceof Defer
+                        || command instanceof Release
+                        || command instanceof Decide
+                ? FormatLevel.V0_3
+                : LEVEL;
     }
 
     /// @param batch copied, from its position on
@@ -140,6 +150,14 @@ public final class PartitionCommandCodec {
         if (command instanceof CheckedAppend(Append small, long transaction, SequenceCheck check)) {
             return new CheckedAppend(withPayload(small, address, bytes), transaction, check);
         }
+        if (command instanceof Release(long number, Append small)) {
+            return new Release(number, withPayload(small, address, bytes));
+        }
+        if (command instanceof Defer small) {
+            HeldPart whole = new HeldPart(small.parts().getFirst().hold(), address, bytes);
+            return new Defer(
+                    small.partition(), small.check(), small.header(), List.of(whole), null);
+        }
         if (command instanceof Rewrite small) {
             return new Rewrite(
                     small.partition(),
@@ -169,7 +187,7 @@ public final class PartitionCommandCodec {
         byte kind = rest.get();
         long partition = rest.getLong();
         return switch (kind) {
-            case APPEND, CHECKED_APPEND -> {
+            case APPEND, CHECKED_APPEND, HeldCommandCodec.RELEASE -> {
                 int leaderEpoch = rest.getInt();
                 int flags = rest.get();
                 Append append =
@@ -180,6 +198,9 @@ public final class PartitionCommandCodec {
                                 address + APPEND_BYTES,
                                 rest.remaining(),
                                 BatchHeader.read(rest));
+                if (kind == HeldCommandCodec.RELEASE) {
+                    yield new Release(rest.getLong(rest.position()), append);
+                }
                 yield kind == APPEND
                         ? append
                         : new CheckedAppend(
@@ -187,6 +208,9 @@ public final class PartitionCommandCodec {
                                 rest.getLong(rest.position()),
                                 NumberedEnum.of(SequenceCheck.class, flags >> CHECK_SHIFT));
             }
+            case HeldCommandCodec.DEFER ->
+                    HeldCommandCodec.readDefer(version, partition, rest, address - in.position());
+            case HeldCommandCodec.DECIDE -> HeldCommandCodec.readDecide(partition, rest);
             case OPEN -> new Open(partition);
             case DELETE -> new Delete(partition);
             case TRUNCATE -> new Truncate(partition, rest.getLong());

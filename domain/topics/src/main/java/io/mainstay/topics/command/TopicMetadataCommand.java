@@ -37,6 +37,9 @@ public sealed interface TopicMetadataCommand {
     /// Pins the raft group of these partitions, unless it has others with a different assignment.
     record Reassign(Pin pin, List<PartitionName> partitions) implements TopicMetadataCommand {}
 
+    /// Gives [serials][TopicView#serials] to the partitions from before format level 5.
+    record AssignSerials() implements TopicMetadataCommand {}
+
     /// A raft group and its assigned nodes, with the preferred leader first.
     record Pin(int group, List<Integer> nodes) {}
 

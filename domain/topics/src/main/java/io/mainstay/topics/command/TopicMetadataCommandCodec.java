@@ -10,6 +10,7 @@ import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
 import io.mainstay.topics.api.TopicChange.Delete;
 import io.mainstay.topics.api.TopicChange.Grow;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignSerials;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
@@ -51,6 +52,9 @@ public final class TopicMetadataCommandCodec {
     /// Has a zero id and no name.
     private static final int REASSIGN = 11;
 
+    /// Has a zero id and nothing else.
+    private static final int ASSIGN_SERIALS = 12;
+
     private TopicMetadataCommandCodec() {}
 
     /// The format level that a command needs.
@@ -67,6 +71,7 @@ public final class TopicMetadataCommandCodec {
                 FieldLists.write(out, partitions, TopicMetadataCommandCodec::writePin);
                 yield encodeChange(out, change, ENFORCED);
             }
+            case AssignSerials _ -> begin(new UUID(0, 0)).number(ASSIGN_SERIALS).finish();
             case Reassign reassign -> {
                 FieldWriter out = begin(new UUID(0, 0)).number(REASSIGN);
                 writeReassign(out, reassign);
@@ -166,6 +171,7 @@ public final class TopicMetadataCommandCodec {
         int kind = (int) in.number();
         return switch (kind) {
             case MARK_ARRIVALS -> new MarkArrivals(id, in.text(), readMarks(in));
+            case ASSIGN_SERIALS -> new AssignSerials();
             case REASSIGN -> readReassign(in);
             case ASSIGNED_CHANGE -> {
                 List<Pin> partitions = FieldLists.read(in, TopicMetadataCommandCodec::readPin);

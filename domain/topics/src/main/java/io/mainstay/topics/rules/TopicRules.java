@@ -32,6 +32,7 @@ public final class TopicRules {
     private static final Set<TopicSetting> UNKNOWN_TO_LEGACY_NODES =
             Set.of(
                     TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES,
+                    TopicSetting.DELAYED_DELIVERY_ENABLE,
                     TopicSetting.GZIP_LEVEL,
                     TopicSetting.LZ4_LEVEL,
                     TopicSetting.ZSTD_LEVEL);

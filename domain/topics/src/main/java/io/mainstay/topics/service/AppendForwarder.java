@@ -5,6 +5,7 @@ import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.batch.BatchPolicy;
@@ -77,7 +78,14 @@ final class AppendForwarder {
     }
 
     /// See [TopicStore#appendOrForward].
-    void append(TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+    ///
+    /// @param hold `null` to append the batch now
+    void append(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable Hold hold,
+            Consumer<AppendOutcome> done) {
         if (!topic.hasPartition(partition)) {
             done.accept(new Rejected(Reason.NO_PARTITION, "The partition does not exist"));
             return;
@@ -85,7 +93,7 @@ final class AppendForwarder {
         PartitionRaftGroup group = partitions.servingGroup(topic, partition);
         PartitionQueue local = group == null ? null : beginLocalAppend(topic, partition);
         if (group == null || local == null) {
-            forward(topic, partition, batch, done);
+            forward(topic, partition, batch, hold, done);
             return;
         }
         appender.appendThrough(
@@ -93,6 +101,7 @@ final class AppendForwarder {
                 topic,
                 partition,
                 batch,
+                hold,
                 outcome -> {
                     synchronized (this) {
                         local.localAppends--;
@@ -119,14 +128,18 @@ final class AppendForwarder {
     }
 
     private void forward(
-            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable Hold hold,
+            Consumer<AppendOutcome> done) {
         AppendOutcome invalid = BatchRules.validate(batch, BatchPolicy.of(topic).maxBatchBytes());
         if (invalid != null) {
             done.accept(invalid);
             return;
         }
         PartitionQueue queue =
-                enqueue(topic, partition, new Pending(PartitionRpcs.toArray(batch), done));
+                enqueue(topic, partition, new Pending(PartitionRpcs.withHold(hold, batch), done));
         if (queue == null) {
             done.accept(
                     new Rejected(

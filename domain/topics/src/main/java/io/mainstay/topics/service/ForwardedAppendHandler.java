@@ -8,6 +8,7 @@ import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.rules.BatchRules;
@@ -95,11 +96,14 @@ final class ForwardedAppendHandler {
         for (byte[] batch : batches) {
             CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
             outcomes.add(outcome);
+            ByteBuffer bytes = ByteBuffer.wrap(batch);
+            Hold hold = PartitionRpcs.takeHold(bytes);
             appender.appendThrough(
                     group,
                     topic,
                     TopicView.indexOf(partition),
-                    ByteBuffer.wrap(batch),
+                    bytes.slice(),
+                    hold,
                     outcome::complete);
         }
         var _ =

@@ -7,13 +7,16 @@ import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore.Leadership;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.batch.BatchPolicy;
 import io.mainstay.topics.batch.BatchValidator;
+import io.mainstay.topics.batch.DelaySplitter;
 import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.command.DeferredBatch;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.coordinator.TransactionStateStore;
@@ -106,20 +109,27 @@ final class PartitionAppender {
             TopicView topic,
             int partition,
             ByteBuffer batch,
+            @Nullable Hold hold,
             Consumer<AppendOutcome> done) {
         int epoch = group.lastLeaderEpoch();
+        BiConsumer<ByteBuffer, Consumer<AppendOutcome>> store =
+                (valid, stored) -> {
+                    if (hold == null) {
+                        write(group, epoch, topic, partition, valid, null, stored);
+                    } else {
+                        group.defer(
+                                topic.partitionId(partition),
+                                valid,
+                                DeferredBatch.whole(hold, valid),
+                                null,
+                                stored);
+                    }
+                };
         appendWithMinInSync(
                 group,
                 topic,
                 partition,
-                then ->
-                        validate(
-                                topic,
-                                partition,
-                                batch,
-                                then,
-                                (valid, stored) ->
-                                        write(group, epoch, topic, partition, valid, null, stored)),
+                then -> validate(topic, partition, batch, then, store),
                 done);
     }
 
@@ -200,12 +210,24 @@ final class PartitionAppender {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             Consumer<AppendOutcome> done) {
+        DelaySplitter.Result delays =
+                topic.setting(TopicSetting.DELAYED_DELIVERY_ENABLE).equals("true")
+                        ? DelaySplitter.split(
+                                batch, BatchPolicy.of(topic), platform.clock().wallMs())
+                        : new DelaySplitter.Undelayed();
+        if (delays instanceof DelaySplitter.Invalid(var rejection)) {
+            done.accept(rejection);
+            return;
+        }
+        // Only transactional batches wait for admission, so a deferred one needs no copy.
+        DeferredBatch deferred = delays instanceof DelaySplitter.Delayed(var parts) ? parts : null;
         producers()
                 .append(
                         topic.partitionId(partition),
                         batch,
                         transaction,
-                        (admitted, checks, then) -> write(topic, partition, admitted, checks, then),
+                        (admitted, checks, then) ->
+                                write(topic, partition, admitted, deferred, checks, then),
                         done);
     }
 
@@ -256,15 +278,30 @@ final class PartitionAppender {
                 : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
     }
 
+    /// Held records have no offsets yet, and a response has only one for the whole batch.
+    private static AppendOutcome withoutOffset(AppendOutcome outcome) {
+        return outcome instanceof AppendOutcome.Stored stored
+                ? new AppendOutcome.Stored(-1, stored.startOffset())
+                : outcome;
+    }
+
     private void write(
             TopicView topic,
             int partition,
             ByteBuffer batch,
+            @Nullable DeferredBatch deferred,
             @Nullable Checks checks,
             Consumer<AppendOutcome> done) {
         PartitionRaftGroup group = partitions.ledGroup(topic, partition);
         if (group == null) {
             done.accept(notLeaderRejection(topic, partition));
+        } else if (deferred != null) {
+            group.defer(
+                    topic.partitionId(partition),
+                    batch,
+                    deferred,
+                    checks,
+                    outcome -> done.accept(withoutOffset(outcome)));
         } else {
             write(group, group.leaderEpoch(), topic, partition, batch, checks, done);
         }

@@ -95,7 +95,7 @@ record PartitionMetrics(TopicStore store, MetricRegistry meters) {
                 });
     }
 
-    private static Map<String, String> labels(TopicView topic) {
+    static Map<String, String> labels(TopicView topic) {
         return Map.of(MetricRegistry.NAMESPACE_LABEL, topic.namespace(), "topic", topic.name());
     }
 }

@@ -15,6 +15,8 @@ import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
 import io.mainstay.topics.api.AppendOutcome.Unknown;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.DeferredBatch;
+import io.mainstay.topics.command.HeldCommandCodec;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
@@ -204,6 +206,50 @@ final class PartitionRaftGroup implements AutoCloseable {
                     return copy;
                 },
                 done);
+    }
+
+    /// Stores a batch with held records. It must fit one log entry unless it is held as a whole.
+    void defer(
+            long partition,
+            ByteBuffer original,
+            DeferredBatch deferred,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        SequenceCheck check = checks == null ? SequenceCheck.ANY_START : checks.sequence();
+        if (HeldCommandCodec.deferBytes(deferred) <= CommandBatcher.MAX_SMALL_COMMAND_BYTES) {
+            commands.submit(
+                    FormatLevel.V0_3,
+                    HeldCommandCodec.defer(partition, lastLeaderEpoch(), check, original, deferred),
+                    false,
+                    done);
+            return;
+        }
+        DeferredBatch empty =
+                DeferredBatch.whole(deferred.parts().getFirst().hold(), ByteBuffer.allocate(0));
+        commands.submitWithPayload(
+                FormatLevel.V0_3,
+                HeldCommandCodec.defer(partition, 0, check, original, empty),
+                original.remaining(),
+                () -> ByteBuffer.wrap(PartitionRpcs.toArray(original)),
+                done);
+    }
+
+    /// Appends the copy of a held batch, which must not be modified afterwards.
+    void release(long partition, long number, ByteBuffer batch, Consumer<AppendOutcome> done) {
+        boolean large = batch.remaining() > BatchRules.MAX_SMALL_BYTES;
+        ByteBuffer append =
+                PartitionCommandCodec.append(
+                        partition,
+                        lastLeaderEpoch(),
+                        TransactionEnd.NONE,
+                        large ? PartitionCommandCodec.headerOf(batch) : batch);
+        ByteBuffer command = HeldCommandCodec.release(append, number);
+        if (large) {
+            commands.submitWithPayload(
+                    FormatLevel.V0_3, command, batch.remaining(), () -> batch, done);
+        } else {
+            commands.submit(FormatLevel.V0_3, command, false, done);
+        }
     }
 
     /// Like [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES]. The batch is not copied.

@@ -8,16 +8,20 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
 import io.mainstay.topics.command.FieldLists;
+import io.mainstay.topics.command.HeldCommandCodec;
 import io.mainstay.topics.command.ShareCommand;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.view.PartitionView;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -72,6 +76,9 @@ final class PartitionRpcs {
     }
 
     record TimeRequest(long partition, long timeMs) {}
+
+    static final Codec<AppendOutcome> OUTCOME =
+            Codec.ofFields(PartitionRpcs::writeOutcome, PartitionRpcs::readOutcome);
 
     /// Returns one outcome for each batch.
     static final RpcMethod<AppendRequest, List<AppendOutcome>> APPEND =
@@ -167,7 +174,7 @@ final class PartitionRpcs {
                     MachineId.LOGS,
                     1,
                     listOf(FieldWriter::number, FieldReader::number),
-                    Codec.ofFields(PartitionRpcs::writeOffsetsById, PartitionRpcs::readOffsetsById),
+                    byPartition(PartitionRpcs::writeOffsets, PartitionRpcs::readOffsets),
                     PartitionRpcs::offsetsOf);
 
     /// Returns a share group's progress in a partition, if it has any.
@@ -181,13 +188,44 @@ final class PartitionRpcs {
                     listOf(ShareCommand::writeProgress, ShareCommand::readProgress),
                     (machine, key) -> Stream.ofNullable(machine.progress(key)).toList());
 
+    /// Copies a valid batch for [#APPEND] or [#APPEND_CHUNK], after its hold if it has one. A batch
+    /// starts with a zero byte and a hold does not.
+    static byte[] withHold(@Nullable Hold hold, ByteBuffer batch) {
+        if (hold == null) {
+            return toArray(batch);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(HeldCommandCodec.HOLD_BYTES + batch.remaining());
+        return HeldCommandCodec.writeHold(bytes, hold).put(batch.duplicate()).array();
+    }
+
+    /// Reads the output of [#withHold] up to the batch.
+    static @Nullable Hold takeHold(ByteBuffer bytes) {
+        return bytes.get(0) == 0 ? null : HeldCommandCodec.readHold(bytes);
+    }
+
     static byte[] toArray(ByteBuffer buffer) {
         byte[] bytes = new byte[buffer.remaining()];
         buffer.duplicate().get(bytes);
         return bytes;
     }
 
-    private static <T> Codec<List<T>> listOf(
+    static <T> Codec<Map<Long, T>> byPartition(
+            BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
+        return Codec.ofFields(
+                (out, all) -> {
+                    out.number(all.size());
+                    all.forEach((partition, value) -> writer.accept(out.number(partition), value));
+                },
+                in -> {
+                    Map<Long, T> all = new TreeMap<>();
+                    for (int left = in.count(1); left > 0; left--) {
+                        all.put(in.number(), reader.apply(in));
+                    }
+                    return all;
+                });
+    }
+
+    static <T> Codec<List<T>> listOf(
             BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
         return Codec.ofFields(
                 (out, items) -> FieldLists.write(out, items, writer),
@@ -204,19 +242,6 @@ final class PartitionRpcs {
             }
         }
         return found;
-    }
-
-    private static void writeOffsetsById(FieldWriter out, Map<Long, PartitionOffsets> all) {
-        out.number(all.size());
-        all.forEach((partition, offsets) -> writeOffsets(out.number(partition), offsets));
-    }
-
-    private static Map<Long, PartitionOffsets> readOffsetsById(FieldReader in) {
-        Map<Long, PartitionOffsets> all = new TreeMap<>();
-        for (int left = in.count(1); left > 0; left--) {
-            all.put(in.number(), readOffsets(in));
-        }
-        return all;
     }
 
     private static void writeOffsets(FieldWriter out, PartitionOffsets offsets) {

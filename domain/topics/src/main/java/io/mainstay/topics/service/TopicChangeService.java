@@ -19,6 +19,7 @@ import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.TopicMetadataCommand;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
@@ -66,6 +67,10 @@ final class TopicChangeService {
     private final AssignedGroupProvisioner assignedGroups;
     private final PreferredLeaderElector elector;
     private final CommandWriter<TopicChangeOutcome> changes;
+
+    /// The last view that was found to need no serials, or for which they were requested.
+    private volatile TopicsView serialsChecked = TopicsView.NONE;
+
     private volatile Supplier<Optional<String>> tierUnavailable =
             () -> Optional.of("the node is starting");
 
@@ -168,6 +173,21 @@ final class TopicChangeService {
         return isLegacyCluster()
                 ? new TopicMetadataCommand.LegacyChange(newId(), canonical)
                 : new TopicMetadataCommand.Change(newId(), canonical);
+    }
+
+    /// Requests serials for the topics from before format level 5. Called periodically.
+    void assignMissingSerials() {
+        TopicsView view = topics.view();
+        if (view.equals(serialsChecked) || isLegacyCluster()) {
+            return;
+        }
+        serialsChecked = view;
+        if (view.all().stream().anyMatch(topic -> topic.serials().size() < topic.partitions())) {
+            write(
+                    new TopicMetadataCommand.AssignSerials(),
+                    true,
+                    _ -> serialsChecked = TopicsView.NONE);
+        }
     }
 
     /// Marks let retention free disk space, so they are written even when the disk is full.

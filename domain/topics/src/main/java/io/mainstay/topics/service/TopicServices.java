@@ -12,6 +12,7 @@ import io.mainstay.topics.coordinator.ProducerTransactionRpcs;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
+import io.mainstay.topics.state.QueueLocksMachine;
 import io.mainstay.topics.state.SharesMachine;
 
 import java.util.List;
@@ -23,7 +24,8 @@ record TopicServices(
         ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
         ReplicatedService<ConsumerGroupsMachine, Boolean> consumerGroups,
         ReplicatedService<ProducerTransactionsMachine, Outcome> producers,
-        ReplicatedService<SharesMachine, Boolean> shares) {
+        ReplicatedService<SharesMachine, Boolean> shares,
+        ReplicatedService<QueueLocksMachine, List<Long>> queueLocks) {
 
     private static final long MAX_PENDING_TRANSACTION_BYTES = 8L << 20;
 
@@ -40,7 +42,10 @@ record TopicServices(
                                                 id ->
                                                         TopicStorageClass.of(
                                                                 topics.get().topicOf(id))))
+                        .replies(PartitionRpcs.OUTCOME)
                         .query(PartitionRpcs.OFFSETS)
+                        .query(HeldRpcs.LIST)
+                        .query(HeldRpcs.COUNTS)
                         .build(),
                 ReplicatedService.builder(
                                 MachineId.CONSUMERS,
@@ -58,10 +63,17 @@ record TopicServices(
                                 MachineId.SHARES, GroupInfo::isData, _ -> new SharesMachine())
                         .replies(RpcMethod.Codec.FLAG)
                         .query(PartitionRpcs.SHARE_PROGRESS)
+                        .build(),
+                ReplicatedService.builder(
+                                MachineId.QUEUE_LOCKS,
+                                GroupInfo::isData,
+                                _ -> new QueueLocksMachine())
+                        .replies(QueueLockService.GRANTED)
+                        .query(QueueLockService.HOLDERS)
                         .build());
     }
 
     List<ReplicatedService<?, ?>> all() {
-        return List.of(partitions, consumerGroups, producers, shares);
+        return List.of(partitions, consumerGroups, producers, shares, queueLocks);
     }
 }

@@ -208,12 +208,17 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         .every("mainstay-topic-compaction", COMPACTION_INTERVAL, compaction::run);
     }
 
+    AppendForwarder forwarder() {
+        return forwarder;
+    }
+
     UnreadTimeLookup unreadTimes() {
         return unreadTimes;
     }
 
     private void tick() {
         offsets.tick();
+        changes.assignMissingSerials();
         reconciler.reconcileIfNeeded();
         replicas.poll();
         stoppedGuards.forEach(MinInSyncGuard::poll);
@@ -374,7 +379,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     @Override
     public void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
-        forwarder.append(topic, partition, batch, done);
+        forwarder.append(topic, partition, batch, null, done);
     }
 
     @Override

@@ -22,8 +22,10 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
+import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionProducers;
+import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
@@ -49,6 +51,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
 /// consumer groups are stored in the data raft groups (kind `DATA`).
@@ -65,6 +68,7 @@ public final class TopicsDomain implements Domain {
     private final TopicServices data;
     private final List<WorkerPool> threads = new ArrayList<>();
     private @Nullable TopicStoreService service;
+    private @Nullable HeldRecordService held;
     private @Nullable ConsumerGroupCoordinators groups;
     private @Nullable TransactionCoordinator transactions;
     private @Nullable TopicStreamAdapter streams;
@@ -163,7 +167,28 @@ public final class TopicsDomain implements Domain {
                             + STARTUP_TIMEOUT.toSeconds()
                             + " s; see the node's log");
         }
+        startHeldRecordsAndLocks(runtime, topicStore);
         startServices(hosted, runtime, topicStore);
+    }
+
+    private void startHeldRecordsAndLocks(ServiceRuntime runtime, TopicStoreService topicStore) {
+        IntSupplier level = () -> context.placement().placement().level();
+        held =
+                new HeldRecordService(
+                        topicStore,
+                        data.partitions(),
+                        runtime.leaderCalls(),
+                        context.services().find(PeerRpc.class).orElse(null),
+                        level,
+                        newThread("mainstay-held"),
+                        context.platform().clock());
+        held.start();
+        context.services().register(HeldRecords.class, held);
+        context.services()
+                .register(
+                        QueueLocks.class,
+                        new QueueLockService(
+                                context.platform(), data.queueLocks(), topics::view, level));
     }
 
     private void startServices(
@@ -285,6 +310,9 @@ public final class TopicsDomain implements Domain {
         if (service != null) {
             TopicStats.register(service, meters);
             new PartitionMetrics(service, meters).register();
+        }
+        if (held != null) {
+            held.registerMetrics(meters);
         }
         if (lagMonitor != null) {
             lagMonitor.registerMetrics(meters);

@@ -14,6 +14,7 @@ import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
+import io.mainstay.topics.command.PartitionCommand.Defer;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
@@ -84,7 +85,7 @@ final class PartitionState {
     AppendOutcome append(long timeMs, Append append) {
         AppendOutcome earlyOutcome =
                 append.header().hasProducer()
-                        ? updateProducer(timeMs, append, SequenceCheck.ANY_START)
+                        ? updateProducer(timeMs, append, SequenceCheck.ANY_START, end)
                         : null;
         return earlyOutcome != null ? earlyOutcome : store(timeMs, append);
     }
@@ -93,12 +94,7 @@ final class PartitionState {
     AppendOutcome append(long timeMs, CheckedAppend checked) {
         Append append = checked.append();
         long producerId = append.header().producerId();
-        expireProducers(timeMs);
-        AppendOutcome earlyOutcome =
-                OvertakenAppendGuard.rejection(producers.get(producerId), checked, start);
-        if (earlyOutcome == null) {
-            earlyOutcome = updateProducer(timeMs, append, checked.check());
-        }
+        AppendOutcome earlyOutcome = admit(timeMs, checked, end);
         if (earlyOutcome != null) {
             return earlyOutcome;
         }
@@ -109,7 +105,26 @@ final class PartitionState {
         return store(timeMs, append);
     }
 
-    private AppendOutcome store(long timeMs, Append append) {
+    /// Consumes the sequence numbers of a batch with held records. Returns the outcome if it must not
+    /// be stored.
+    @Nullable AppendOutcome admit(long timeMs, Defer defer) {
+        Append original = new Append(id, 0, TransactionEnd.NONE, 0, 0, defer.header());
+        return defer.header().hasProducer()
+                ? admit(timeMs, new CheckedAppend(original, 0, defer.check()), -1)
+                : null;
+    }
+
+    private @Nullable AppendOutcome admit(long timeMs, CheckedAppend checked, long baseOffset) {
+        expireProducers(timeMs);
+        ProducerState producer = producers.get(checked.append().header().producerId());
+        AppendOutcome overtaken = OvertakenAppendGuard.rejection(producer, checked, start);
+        return overtaken != null
+                ? overtaken
+                : updateProducer(timeMs, checked.append(), checked.check(), baseOffset);
+    }
+
+    /// Appends a batch without checking its producer.
+    AppendOutcome store(long timeMs, Append append) {
         BatchHeader header = append.header();
         long base = end;
         int latestEpoch = epochs.length == 0 ? -1 : (int) epochs[epochs.length - 2];
@@ -131,7 +146,7 @@ final class PartitionState {
     /// Updates the producer's state from a batch. Returns the outcome if the batch must not be
     /// stored, otherwise `null`.
     private @Nullable AppendOutcome updateProducer(
-            long timeMs, Append append, SequenceCheck check) {
+            long timeMs, Append append, SequenceCheck check, long baseOffset) {
         expireProducers(timeMs);
         BatchHeader header = append.header();
         ProducerState producer = producers.get(header.producerId());
@@ -168,7 +183,7 @@ final class PartitionState {
                                     .formatted(header.producerId(), header.sequence()));
                 }
                 case NEXT -> {
-                    producer.add(header, end);
+                    producer.add(header, baseOffset);
                     if (producer.transactionStartOffset == end) {
                         openTransactionOffsets.add(end);
                     }

@@ -15,12 +15,17 @@ import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
+import io.mainstay.topics.command.PartitionCommand.Decide;
+import io.mainstay.topics.command.PartitionCommand.Defer;
 import io.mainstay.topics.command.PartitionCommand.Delete;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
+import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
+import io.mainstay.topics.command.PartitionCommand.Release;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.Truncate;
 import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.view.HeldSummary;
 import io.mainstay.topics.view.PartitionView;
 
 import org.jspecify.annotations.Nullable;
@@ -28,11 +33,14 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
@@ -48,7 +56,14 @@ public final class PartitionsMachine
     /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.
     private static final long CACHED_TAIL_BYTES = 1 << 20;
 
-    private static final int SNAPSHOT_VERSION = PartitionState.WITH_TRANSACTION_NUMBERS;
+    /// The first snapshot version with held batches, which follow the partitions.
+    private static final int WITH_HELD_BATCHES = 4;
+
+    /// Held batches do not expire with any topic's records.
+    private static final long HELD_STORAGE_CLASS = (1L << 32) - 1;
+
+    private static final int SNAPSHOT_VERSION = WITH_HELD_BATCHES;
+    private static final Rejected NOT_HELD = new Rejected(Reason.INVALID, "The batch is not held");
     private static final Stored DONE = new Stored(-1, -1);
 
     private final BlockStore store;
@@ -58,6 +73,13 @@ public final class PartitionsMachine
     private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
     private volatile @Nullable LongConsumer listener;
     private PayloadTier tier = PayloadTier.NONE;
+
+    /// By partition. An entry stays until its partition is deleted, so that no number is reused.
+    private final TreeMap<Long, HeldBatches> held = new TreeMap<>();
+
+    private final NavigableMap<Long, HeldSummary> heldSummaries = new ConcurrentSkipListMap<>();
+    private volatile Runnable decisionListener = () -> {};
+    private boolean hasDecisions;
 
     /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {
@@ -79,6 +101,21 @@ public final class PartitionsMachine
     /// Returns the published view of a partition; `null` if it is not hosted here. Any thread.
     public @Nullable PartitionView partition(long id) {
         return views.get(id);
+    }
+
+    /// Returns a partition's held batches; `null` if it never had any. Apply thread.
+    public @Nullable HeldBatches held(long id) {
+        return held.get(id);
+    }
+
+    /// Returns a live view of the partitions that hold batches. Any thread.
+    public NavigableMap<Long, HeldSummary> heldSummaries() {
+        return Collections.unmodifiableNavigableMap(heldSummaries);
+    }
+
+    /// Sets the callback that runs on the apply thread when decisions on held batches are published.
+    public void onDecision(Runnable callback) {
+        decisionListener = callback;
     }
 
     /// Ids of all partitions. Any thread.
@@ -117,7 +154,9 @@ public final class PartitionsMachine
     public boolean retainsPayload(PartitionCommand command) {
         return command instanceof Append
                 || command instanceof CheckedAppend
-                || command instanceof Rewrite;
+                || command instanceof Rewrite
+                || command instanceof Defer
+                || command instanceof Release;
     }
 
     @Override
@@ -128,6 +167,9 @@ public final class PartitionsMachine
                     Math.min(
                             lowest,
                             Math.max(partition.lowestAddress(), tier.localFrom(partition.id)));
+        }
+        for (HeldBatches batches : held.values()) {
+            lowest = Math.min(lowest, batches.lowestAddress());
         }
         return lowest;
     }
@@ -147,6 +189,9 @@ public final class PartitionsMachine
                     sink.setStorageClass(tier.storageClass(id, storageClasses.applyAsLong(id)));
                     tier.forEachLocalPayload(this, id, from, to, sink);
                 });
+        // Held batches belong to no owner of the tier, so they are never evicted.
+        sink.setStorageClass(HELD_STORAGE_CLASS);
+        held.values().forEach(batches -> batches.forEachPayload(from, to, sink));
     }
 
     @Override
@@ -155,7 +200,7 @@ public final class PartitionsMachine
         for (PartitionState partition : partitions.values()) {
             bytes += Math.max(0, partition.payloadBytes() - tier.evictedBytes(partition.id));
         }
-        return bytes;
+        return bytes + held.values().stream().mapToLong(HeldBatches::payloadBytes).sum();
     }
 
     @Override
@@ -168,6 +213,14 @@ public final class PartitionsMachine
             case Append append -> append(append.partition(), p -> p.append(timeMs, append));
             case CheckedAppend checked ->
                     append(checked.append().partition(), p -> p.append(timeMs, checked));
+            case Defer defer -> append(defer.partition(), p -> defer(timeMs, p, defer));
+            case Release(long number, Append copy) -> {
+                HeldBatches batches = held.get(copy.partition());
+                yield batches != null && batches.release(timeMs, number)
+                        ? append(copy.partition(), p -> p.store(timeMs, copy))
+                        : NOT_HELD;
+            }
+            case Decide decide -> decide(timeMs, decide);
             case Open(long id) -> {
                 partitions.computeIfAbsent(id, i -> new PartitionState(i, store));
                 changed.add(id);
@@ -177,6 +230,9 @@ public final class PartitionsMachine
                 PartitionState partition = partitions.remove(id);
                 if (partition != null) {
                     partition.drop();
+                }
+                if (held.remove(id) instanceof HeldBatches batches) {
+                    batches.forEachHandle(store::free);
                 }
                 changed.add(id);
                 yield DONE;
@@ -209,6 +265,32 @@ public final class PartitionsMachine
         return append.apply(partition);
     }
 
+    private AppendOutcome defer(long timeMs, PartitionState partition, Defer defer) {
+        AppendOutcome earlyOutcome = partition.admit(timeMs, defer);
+        if (earlyOutcome != null) {
+            return earlyOutcome;
+        }
+        if (defer.immediate() instanceof Append immediate) {
+            partition.store(timeMs, immediate);
+        }
+        HeldBatches batches = held.computeIfAbsent(partition.id, _ -> new HeldBatches(store));
+        long number = -1;
+        for (HeldPart part : defer.parts()) {
+            number = batches.add(timeMs, part);
+        }
+        return new Stored(number, partition.start());
+    }
+
+    private AppendOutcome decide(long timeMs, Decide decide) {
+        HeldBatches batches = held.get(decide.partition());
+        if (batches == null || !batches.decide(timeMs, decide)) {
+            return NOT_HELD;
+        }
+        changed.add(decide.partition());
+        hasDecisions = true;
+        return DONE;
+    }
+
     private static AppendOutcome applyCompactionStep(
             @Nullable PartitionState partition, Predicate<PartitionState> step) {
         return partition != null && step.test(partition)
@@ -225,12 +307,21 @@ public final class PartitionsMachine
             } else {
                 views.put(id, partition.view());
             }
+            if (held.get(id) instanceof HeldBatches batches && batches.size() > 0) {
+                heldSummaries.put(id, batches.summary());
+            } else {
+                heldSummaries.remove(id);
+            }
         }
         LongConsumer callback = listener;
         if (callback != null) {
             changed.forEach(callback::accept);
         }
         changed.clear();
+        if (hasDecisions) {
+            hasDecisions = false;
+            decisionListener.run();
+        }
     }
 
     @Override
@@ -244,6 +335,14 @@ public final class PartitionsMachine
         out.put(partitions.size());
         int version = writtenVersion();
         partitions.values().forEach(partition -> partition.write(version, out, withHandles));
+        if (version >= WITH_HELD_BATCHES) {
+            out.put(held.size());
+            held.forEach(
+                    (id, batches) -> {
+                        out.put(id);
+                        batches.write(out, withHandles);
+                    });
+        }
         out.flush();
     }
 
@@ -270,7 +369,12 @@ public final class PartitionsMachine
             partitions.put(partition.id, partition);
         }
         changed.addAll(partitions.keySet());
+        held.clear();
+        for (long left = version >= WITH_HELD_BATCHES ? section.getLong() : 0; left > 0; left--) {
+            held.put(section.getLong(), HeldBatches.read(section, store));
+        }
         List<Long> handles = new ArrayList<>();
+        held.values().forEach(batches -> batches.forEachHandle(handles::add));
         partitions.values().forEach(partition -> partition.forEachHandle(handles::add));
         store.onRestored(handles);
     }
@@ -282,6 +386,9 @@ public final class PartitionsMachine
 
     @Override
     public int writtenVersion() {
+        if (!held.isEmpty()) {
+            return WITH_HELD_BATCHES;
+        }
         return partitions.values().stream().anyMatch(PartitionState::hasTransactionNumbers)
                 ? PartitionState.WITH_TRANSACTION_NUMBERS
                 : PartitionState.WITH_COMPACTION;

@@ -12,6 +12,7 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.topics.api.ArrivalMark;
+import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
@@ -23,7 +24,9 @@ import io.mainstay.topics.api.TopicChangeOutcome.Reason;
 import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.command.FieldLists;
 import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommand.AssignSerials;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
@@ -55,7 +58,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
 
     private static final int LEGACY_SNAPSHOT = 1;
 
-    /// Adds the legacy flag and the arrival marks to each topic. Since format level 5.
+    /// Adds the legacy flag, arrival marks and serials to each topic. Since format level 5.
     private static final int SNAPSHOT_VERSION = 2;
 
     /// The clients of this protocol connect to a partition's leader.
@@ -71,6 +74,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     private @Nullable GroupConstraints constraints;
 
     private int created;
+    private int lastSerial;
     private boolean changed;
     private volatile TopicsView view = TopicsView.NONE;
 
@@ -140,12 +144,34 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     case AssignedChange assigned -> changeAssigned(assigned);
                     case Reassign reassign -> reassign(reassign);
                     case MarkArrivals marks -> markArrivals(marks);
+                    case AssignSerials _ -> assignAllSerials();
                 };
+        if (!(command instanceof LegacyChange)
+                && outcome instanceof Done(TopicView topic)
+                && topics.containsKey(topic.storedName())) {
+            outcome = assignSerials(topic);
+        }
         changed |= outcome instanceof Done;
         if (!(command instanceof MarkArrivals)) {
             constraints = null;
         }
         return Applied.of(outcome);
+    }
+
+    private TopicChangeOutcome assignAllSerials() {
+        TopicChangeOutcome last = new Rejected(Reason.NOT_FOUND, "There are no topics");
+        for (TopicView topic : List.copyOf(topics.values())) {
+            last = assignSerials(topic);
+        }
+        return last;
+    }
+
+    private Done assignSerials(TopicView topic) {
+        List<Integer> serials = new ArrayList<>(topic.serials());
+        while (serials.size() < topic.partitions() && lastSerial < MessageId.MAX_SERIAL) {
+            serials.add(++lastSerial);
+        }
+        return put(topic.withSerials(serials));
     }
 
     private TopicChangeOutcome changeAssigned(AssignedChange command) {
@@ -238,7 +264,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         topic.raftGroups(),
                         topic.settings(),
                         topic.legacy(),
-                        Collections.unmodifiableMap(marks)));
+                        Collections.unmodifiableMap(marks),
+                        topic.serials()));
     }
 
     private static Rejected notFound(String name) {
@@ -269,7 +296,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         groups,
                         sorted(request.settings()),
                         legacy,
-                        Map.of()));
+                        Map.of(),
+                        List.of()));
     }
 
     private List<Integer> assignRaftGroups(
@@ -327,7 +355,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         groups,
                         topic.settings(),
                         topic.legacy(),
-                        topic.arrivalMarks()));
+                        topic.arrivalMarks(),
+                        topic.serials()));
     }
 
     private TopicChangeOutcome configure(Configure request, boolean legacy) {
@@ -354,7 +383,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         topic.raftGroups(),
                         sorted(settings),
                         legacy && topic.legacy(),
-                        topic.arrivalMarks()));
+                        topic.arrivalMarks(),
+                        topic.serials()));
     }
 
     private Done put(TopicView topic) {
@@ -392,7 +422,11 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             if (extended) {
                 out.number(topic.legacy() ? 1 : 0);
                 TopicMetadataCommandCodec.writeMarks(topic.arrivalMarks(), out);
+                FieldLists.write(out, topic.serials(), (_, serial) -> out.number(serial));
             }
+        }
+        if (extended) {
+            out.number(lastSerial);
         }
         pins.write(out);
         return out.finish();
@@ -431,8 +465,12 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                             List.copyOf(groups),
                             sorted(settings),
                             legacy,
-                            marks));
+                            marks,
+                            version == LEGACY_SNAPSHOT
+                                    ? List.of()
+                                    : List.copyOf(FieldLists.readInts(in))));
         }
+        lastSerial = version == LEGACY_SNAPSHOT ? 0 : (int) in.number();
         pins.restore(in);
         constraints = null;
         changed = true;
@@ -446,6 +484,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     @Override
     public int writtenVersion() {
         return pins.isEmpty()
+                        && lastSerial == 0
                         && topics.values().stream()
                                 .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
                 ? LEGACY_SNAPSHOT

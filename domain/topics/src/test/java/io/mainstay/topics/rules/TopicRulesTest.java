@@ -82,9 +82,9 @@ class TopicRulesTest {
 
     @Test
     void keysTypesAndDefaultsAreKafkas() {
-        assertThat(Arrays.stream(TopicSetting.values()).map(TopicSetting::key))
+        assertThat(kafkaSettings().stream().map(TopicSetting::key))
                 .containsExactlyInAnyOrderElementsOf(LogConfig.nonInternalConfigNames());
-        for (TopicSetting setting : TopicSetting.values()) {
+        for (TopicSetting setting : kafkaSettings()) {
             ConfigKey key = Objects.requireNonNull(LogConfig.configKeys().get(setting.key()));
             assertThat(setting.defaultValue())
                     .as(key.name)
@@ -106,7 +106,7 @@ class TopicRulesTest {
     @Test
     void everySpellingThatKafkaAcceptsMeansTheSame() {
         Set<String> lenient = new TreeSet<>();
-        for (TopicSetting setting : TopicSetting.values()) {
+        for (TopicSetting setting : kafkaSettings()) {
             for (String value : SPELLINGS) {
                 String expected = byKafka(setting, value);
                 String actual = TopicSettingParser.canonical(setting, value);
@@ -150,5 +150,11 @@ class TopicRulesTest {
         assertThat(rejection(Map.of("compression.zstd.level", "5"), true))
                 .contains("compression.zstd.level");
         assertThat(rejection(Map.of("compression.type", "zstd"), true)).isEmpty();
+    }
+
+    private static List<TopicSetting> kafkaSettings() {
+        return Arrays.stream(TopicSetting.values())
+                .filter(setting -> !setting.isExtension())
+                .toList();
     }
 }

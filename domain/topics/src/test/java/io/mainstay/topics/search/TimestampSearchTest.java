@@ -146,7 +146,8 @@ class TimestampSearchTest {
                 List.of(1),
                 Map.of("retention.ms", "100", "cleanup.policy", policy),
                 false,
-                marks);
+                marks,
+                List.of());
     }
 
     @Test

@@ -54,6 +54,8 @@ final class SimulatedBroker {
     final Map<Integer, PartitionsMachine> partitions =
             data.partitions().perReplica(Replica::machine);
     TopicStoreService topicStore;
+    HeldRecordService held;
+    QueueLockService locks;
     ConsumerGroupCoordinators groups;
     TransactionCoordinator transactions;
 
@@ -84,6 +86,7 @@ final class SimulatedBroker {
         data.partitions().start(runtime);
         data.consumerGroups().start(runtime);
         data.producers().start(runtime);
+        data.queueLocks().start(runtime);
         GroupDirectory directory =
                 new GroupDirectory(rpc, real.clock(), real.disk(), _ -> true, () -> true);
         host.groups().addReplicaListener(directory);
@@ -109,6 +112,19 @@ final class SimulatedBroker {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+        held =
+                new HeldRecordService(
+                        topicStore,
+                        data.partitions(),
+                        runtime.leaderCalls(),
+                        rpc,
+                        () -> FormatLevel.NEWEST,
+                        host.eventLoop(5_000_000),
+                        real.clock());
+        held.start();
+        locks =
+                new QueueLockService(
+                        platform, data.queueLocks(), topics::view, () -> FormatLevel.NEWEST);
         TransactionStateStore log =
                 new TransactionStateStore(
                         data.producers(),

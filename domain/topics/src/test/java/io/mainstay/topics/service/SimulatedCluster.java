@@ -33,7 +33,7 @@ final class SimulatedCluster {
 
     static final String TOPIC = "orders";
     static final int PARTITIONS = 2;
-    private static final long REQUEST_TIMEOUT = 400 * MS;
+    static final long REQUEST_TIMEOUT = 400 * MS;
 
     /// The latest incarnation of each node.
     final TreeMap<Integer, SimulatedBroker> brokers = new TreeMap<>();

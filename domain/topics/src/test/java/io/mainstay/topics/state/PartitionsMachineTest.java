@@ -2,7 +2,6 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.topics.TestBatches;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Duplicate;
@@ -21,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /// Checks the effect of each command on a partition.
@@ -31,34 +28,6 @@ class PartitionsMachineTest {
 
     private static final long PARTITION = 7;
     private static final int LEVEL = PartitionCommandCodec.LEVEL;
-
-    /// Stores blocks as a disk would, so that offloading and reloading are exercised.
-    private static final class InMemoryBlockStore implements BlockStore {
-        private final Map<Long, long[]> blocks = new HashMap<>();
-
-        @Override
-        public long put(long[] block) {
-            blocks.put(blocks.size() + 1L, block.clone());
-            return blocks.size();
-        }
-
-        @Override
-        public long[] get(long handle) {
-            return Objects.requireNonNull(blocks.get(handle));
-        }
-
-        @Override
-        public void free(long handle) {}
-
-        @Override
-        public void sync() {}
-
-        @Override
-        public void onSnapshotDurable() {}
-
-        @Override
-        public void onRestored(Iterable<Long> handles) {}
-    }
 
     private final InMemoryBlockStore blockStore = new InMemoryBlockStore();
     private final PartitionsMachine machine = new PartitionsMachine(blockStore);
@@ -223,7 +192,7 @@ class PartitionsMachineTest {
                     bytes.get(copy);
                     snapshot.writeBytes(copy);
                 });
-        other.restore(machine.snapshotVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
+        other.restore(machine.writtenVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
         other.publish(offset);
 
         assertThat(other.digest()).isEqualTo(machine.digest());

@@ -97,6 +97,10 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         List<String> keys = resource.configurationKeys();
         for (TopicSetting setting : TopicSetting.values()) {
+            // Tools copy all described keys to Kafka, which would reject this one.
+            if (setting.isExtension() && !topic.settings().containsKey(setting.key())) {
+                continue;
+            }
             if (keys != null && !keys.isEmpty() && !keys.contains(setting.key())) {
                 continue;
             }

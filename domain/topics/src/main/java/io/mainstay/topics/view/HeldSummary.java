@@ -1,0 +1,6 @@
+package io.mainstay.topics.view;
+
+import io.mainstay.topics.api.HeldRecords;
+
+/// The held batches of one partition. A time is [Long#MAX_VALUE] if nothing is scheduled.
+public record HeldSummary(HeldRecords.Counts counts, long nextReleaseMs, long nextCheckMs) {}
