@@ -1,0 +1,261 @@
+package io.mainstay.keyspace.rules;
+
+import io.mainstay.keyspace.api.BlockingWait;
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.CommandFlag;
+import io.mainstay.keyspace.api.CommandSpec;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.view.KeyEntry;
+import io.mainstay.keyspace.view.Keyspace;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Runs one request: a command, a script or a transaction. The reply, the resulting [#keyspace] and
+/// the [#events] depend only on the constructor's arguments and the request.
+///
+/// A command that fails has no effect, and its script or transaction continues. A request that
+/// exceeds a limit on work, reply size or memory is undone as a whole.
+public final class Execution extends KeyspaceEditor {
+
+    public static final int MAX_REPLY_BYTES = 64 << 20;
+    public static final String OUT_OF_MEMORY =
+            "OOM command not allowed when used memory > 'maxmemory'.";
+
+    /// How far a request that started below the memory limit may end above it.
+    private static final int MAX_OVERSHOOT_BYTES = 16 << 20;
+
+    private final long maxBytes;
+
+    private boolean isResp3;
+    private boolean isReadOnly;
+    private long randomState;
+    private boolean hasWritten;
+    private boolean mayBlock;
+    private boolean isInReadCommand;
+    private int hits;
+    private int misses;
+    private @Nullable BlockingWait blockingWait;
+    private @Nullable RuntimeException internalError;
+
+    /// @param maxBytes the memory limit of the whole keyspace
+    public Execution(
+            Keyspace keyspace,
+            String namespace,
+            int database,
+            boolean isResp3,
+            long timeMs,
+            long randomSeed,
+            long maxBytes,
+            Budget budget) {
+        super(keyspace, namespace, database, timeMs, budget);
+        this.isResp3 = isResp3;
+        this.randomState = mix(randomSeed);
+        this.maxBytes = maxBytes;
+    }
+
+    /// Runs a command, which may leave a [#blockingWait].
+    public Reply execute(byte[][] args) {
+        CommandSpec spec = RedisCommands.find(args);
+        return spec == null ? RedisCommands.rejection(args) : execute(spec, args);
+    }
+
+    /// Like [#execute(byte[][])], for a command that has been looked up.
+    public Reply execute(CommandSpec spec, byte[][] args) {
+        mayBlock = spec.has(CommandFlag.BLOCKING);
+        return atomically(() -> call(spec, args));
+    }
+
+    /// Runs the commands of a transaction, and returns the array of their replies or one error.
+    public Reply executeAll(List<byte[][]> commands) {
+        mayBlock = false;
+        return atomically(() -> callAll(commands));
+    }
+
+    private Reply callAll(List<byte[][]> commands) {
+        boolean isFull = isOverMemoryLimit();
+        List<Reply> replies = new ArrayList<>(commands.size());
+        for (byte[][] args : commands) {
+            CommandSpec spec = RedisCommands.find(args);
+            if (isFull && spec != null && spec.has(CommandFlag.DENY_OOM)) {
+                throw new ExecutionAbortedException(
+                        "EXECABORT Transaction discarded because of: " + OUT_OF_MEMORY);
+            }
+            replies.add(spec == null ? RedisCommands.rejection(args) : call(spec, args));
+        }
+        return new Reply.Array(replies);
+    }
+
+    private Reply atomically(Supplier<Reply> request) {
+        Savepoint start = savepoint();
+        blockingWait = null;
+        hasWritten = false;
+        String error;
+        try {
+            Reply reply = request.get();
+            requireReplyFits(ReplySize.of(reply));
+            return reply;
+        } catch (ExecutionAbortedException e) {
+            error = String.valueOf(e.getMessage());
+        } catch (RuntimeException e) {
+            // Every replica fails alike, so a bug costs one request instead of the raft group.
+            internalError = e;
+            error = "ERR internal error; the command had no effect";
+        }
+        rollBack(start);
+        blockingWait = null;
+        return new Reply.Failure(error);
+    }
+
+    /// Runs a command as a part of the request.
+    ///
+    /// @throws ExecutionAbortedException if the request exceeds a limit
+    public Reply call(CommandSpec spec, byte[][] args) {
+        long argumentBytes = 0;
+        for (byte[] argument : args) {
+            argumentBytes += argument.length;
+        }
+        budget().chargeReads(args.length);
+        budget().chargeCopy(argumentBytes);
+        boolean isWrite = spec.has(CommandFlag.WRITE);
+        if (isReadOnly && (isWrite || spec.has(CommandFlag.PUBSUB))) {
+            return new Reply.Failure(
+                    "NOPERM this user has no permissions to run the '" + spec.name() + "' command");
+        }
+        // As in Redis, the memory limit does not stop a request halfway.
+        if (spec.has(CommandFlag.DENY_OOM) && !hasWritten && isOverMemoryLimit()) {
+            return new Reply.Failure(OUT_OF_MEMORY);
+        }
+        Savepoint start = savepoint();
+        isInReadCommand = spec.isRead();
+        try {
+            Reply reply = spec.handler().run(this, new Arguments(args));
+            if (isWrite && version() != start.version()) {
+                onWrite(args);
+            }
+            return reply;
+        } catch (CommandException e) {
+            rollBack(start);
+            budget().chargeWrites(args.length);
+            return e.reply();
+        } finally {
+            isInReadCommand = false;
+        }
+    }
+
+    private void onWrite(byte[][] args) {
+        hasWritten = true;
+        addToDigest(Arrays.deepHashCode(args));
+        if (addedBytes() > 0 && usedBytes() - MAX_OVERSHOOT_BYTES > maxBytes) {
+            throw new ExecutionAbortedException(OUT_OF_MEMORY);
+        }
+    }
+
+    public static void requireReplyFits(long bytes) {
+        if (bytes > MAX_REPLY_BYTES) {
+            throw new ExecutionAbortedException(
+                    "ERR reply exceeds the limit of "
+                            + MAX_REPLY_BYTES
+                            + " bytes, and the command had no effect; read a smaller range");
+        }
+    }
+
+    @Override
+    public @Nullable KeyEntry entry(byte[] key) {
+        KeyEntry entry = super.entry(key);
+        if (isInReadCommand) {
+            hits += entry == null ? 0 : 1;
+            misses += entry == null ? 1 : 0;
+        }
+        return entry;
+    }
+
+    /// Returns false inside a script or transaction, where a blocking command times out at once.
+    public boolean mayBlock() {
+        return mayBlock;
+    }
+
+    /// Records what the command waits for, if it may block, and returns the timeout reply.
+    public Reply block(List<byte[]> keys, String type, long timeoutMs, byte[][] retry) {
+        if (mayBlock) {
+            blockingWait =
+                    new BlockingWait(
+                            keys.stream().map(Bytes::new).distinct().toList(),
+                            type,
+                            timeoutMs,
+                            retry);
+        }
+        return Reply.NULL_ARRAY;
+    }
+
+    public @Nullable BlockingWait blockingWait() {
+        return blockingWait;
+    }
+
+    /// Returns whether a blocked command would complete now. Changes nothing.
+    public boolean isReady(BlockingWait wait) {
+        boolean hasCandidate = false;
+        for (Bytes key : wait.keys()) {
+            KeyEntry entry = selected().entries().get(key.array(), hash(key.array()));
+            hasCandidate |= entry != null && entry.value().typeName().equals(wait.type());
+        }
+        // XREADGROUP also completes, with an error, when its stream is gone.
+        if (!wait.type().equals("stream")
+                || (!hasCandidate && new Arguments(wait.retry()).name().equals("xread"))) {
+            return hasCandidate;
+        }
+        Savepoint start = savepoint();
+        execute(wait.retry());
+        rollBack(start);
+        return blockingWait == null;
+    }
+
+    /// Returns the exception behind an "internal error" reply, for the caller to log.
+    public @Nullable RuntimeException internalError() {
+        return internalError;
+    }
+
+    public boolean isOverMemoryLimit() {
+        return usedBytes() > maxBytes;
+    }
+
+    public boolean isResp3() {
+        return isResp3;
+    }
+
+    public void setResp3(boolean value) {
+        isResp3 = value;
+    }
+
+    public boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    /// Rejects writes and PUBLISH with `NOPERM`, also inside scripts and transactions.
+    public void setReadOnly(boolean value) {
+        isReadOnly = value;
+    }
+
+    public long nextRandom() {
+        randomState += 0x9e3779b97f4a7c15L;
+        return mix(randomState);
+    }
+
+    public int nextRandom(int bound) {
+        return Math.floorMod(nextRandom(), bound);
+    }
+
+    /// Returns the number of keys that read commands found.
+    public int hits() {
+        return hits;
+    }
+
+    public int misses() {
+        return misses;
+    }
+}

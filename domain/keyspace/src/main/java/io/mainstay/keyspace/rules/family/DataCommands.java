@@ -1,0 +1,49 @@
+package io.mainstay.keyspace.rules.family;
+
+import io.mainstay.keyspace.rules.CommandTable;
+
+/// Registers all families, and names the commands that are left out.
+public final class DataCommands {
+
+    private DataCommands() {}
+
+    public static void register(CommandTable table) {
+        table.family("string");
+        StringCommands.register(table);
+        LcsCommand.register(table);
+        table.family("bitmap");
+        BitCommands.register(table);
+        BitfieldCommand.register(table);
+        table.family("generic");
+        KeyCommands.register(table);
+        ExpiryCommands.register(table);
+        SortCommand.register(table);
+        table.family("hash");
+        HashCommands.register(table);
+        table.family("list");
+        ListCommands.register(table);
+        table.family("set");
+        SetCommands.register(table);
+        table.family("sorted-set");
+        SortedSetCommands.register(table);
+        SortedSetRangeCommands.register(table);
+        SortedSetAlgebra.register(table);
+        table.family("stream");
+        StreamCommands.register(table);
+        StreamReadCommand.register(table);
+        StreamGroupCommands.register(table);
+        StreamClaimCommands.register(table);
+        StreamInfoCommands.register(table);
+        ServerCommands.register(table);
+        table.addUnsupported(
+                """
+                dump restore restore-asking migrate object|freq object|idletime
+                memory|doctor memory|malloc-stats memory|purge memory|stats
+                geoadd geodist geohash geopos georadius georadius_ro georadiusbymember
+                georadiusbymember_ro geosearch geosearchstore
+                pfadd pfcount pfdebug pfmerge pfselftest
+                hexpire hexpireat hexpiretime hpersist hpexpire hpexpireat hpexpiretime hpttl httl
+                hgetdel hgetex hsetex delifeq msetex xackdel xdelex
+                """);
+    }
+}

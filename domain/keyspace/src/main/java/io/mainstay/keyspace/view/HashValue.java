@@ -1,0 +1,45 @@
+package io.mainstay.keyspace.view;
+
+import io.mainstay.keyspace.view.collection.Keyed;
+import io.mainstay.keyspace.view.collection.MemberMap;
+
+/// A hash.
+public record HashValue(MemberMap<Field> fields) implements Value {
+
+    public static final HashValue EMPTY = new HashValue(MemberMap.empty(true));
+
+    /// A field's name and value.
+    public static final class Field extends Keyed {
+
+        private final byte[] value;
+
+        public Field(byte[] name, int hash, byte[] value) {
+            super(name, hash);
+            this.value = value;
+        }
+
+        public byte[] value() {
+            return value;
+        }
+
+        @Override
+        public long usedBytes() {
+            return 80L + key().length + value.length;
+        }
+    }
+
+    @Override
+    public String typeName() {
+        return "hash";
+    }
+
+    @Override
+    public int size() {
+        return fields.size();
+    }
+
+    @Override
+    public long usedBytes() {
+        return 64 + fields.usedBytes();
+    }
+}

@@ -1,0 +1,62 @@
+package io.mainstay.keyspace.view;
+
+import io.mainstay.common.PersistentMap;
+import io.mainstay.keyspace.view.collection.KeyHasher;
+
+import java.util.List;
+
+/// All Redis data of a cluster at one point of the log. It is deeply immutable, so reads and
+/// snapshots use it on any thread without stopping writes.
+///
+/// @param version increases with every change of a key
+/// @param digest a running hash of every write, including those that scripts make
+public record Keyspace(
+        KeyHasher hasher,
+        PersistentMap<String, NamespaceData> namespaces,
+        RemovalVersions removals,
+        long version,
+        long usedBytes,
+        long digest) {
+
+    /// Returns an empty keyspace. The seed must be secret, and the same on all replicas.
+    public static Keyspace empty(long seed0, long seed1) {
+        return new Keyspace(
+                new KeyHasher(seed0, seed1),
+                PersistentMap.empty(),
+                RemovalVersions.allAt(0),
+                0,
+                0,
+                0);
+    }
+
+    public List<String> namespaceNames() {
+        return namespaces.keys().stream().sorted().toList();
+    }
+
+    public NamespaceData namespace(String name) {
+        NamespaceData data = namespaces.get(name);
+        return data == null ? NamespaceData.EMPTY : data;
+    }
+
+    public Keyspace withoutNamespace(String name) {
+        NamespaceData data = namespaces.get(name);
+        return data == null
+                ? this
+                : new Keyspace(
+                        hasher,
+                        namespaces.without(name),
+                        RemovalVersions.allAt(version + 1),
+                        version + 1,
+                        usedBytes - data.usedBytes(),
+                        digest * 31 + name.hashCode());
+    }
+
+    /// Returns the earliest deadline, or `Long.MAX_VALUE`.
+    public long nextDeadlineMs() {
+        long next = Long.MAX_VALUE;
+        for (NamespaceData data : namespaces.values()) {
+            next = Math.min(next, data.nextDeadlineMs());
+        }
+        return next;
+    }
+}

@@ -1,0 +1,143 @@
+package io.mainstay.keyspace.view;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.PersistentMap;
+import io.mainstay.keyspace.view.collection.KeyHasher;
+
+import java.util.function.Consumer;
+
+/// The snapshot encoding of a keyspace. It holds everything that a reply can depend on, and equal
+/// keyspaces have equal bytes.
+///
+/// ```
+/// keyspace  = seed0 seed1 version digest removals count namespace*
+/// removals  = (run-length version)*, until all buckets are covered
+/// namespace = name notify-flags count (sha source pinned)* count database*
+/// database  = replaced-version count (key deadline version value)*
+/// ```
+public final class KeyspaceCodec {
+
+    private KeyspaceCodec() {}
+
+    /// @param drain called after each element, to take what has been written so far
+    public static void write(Keyspace keyspace, FieldWriter out, Consumer<FieldWriter> drain) {
+        out.number(keyspace.hasher().seed0()).number(keyspace.hasher().seed1());
+        out.number(keyspace.version()).number(keyspace.digest());
+        writeRemovals(keyspace.removals(), out);
+        out.number(keyspace.namespaces().size());
+        for (String name : keyspace.namespaceNames()) {
+            NamespaceData data = keyspace.namespace(name);
+            out.text(name).number(data.notifyFlags());
+            writeScripts(data.scripts(), out, drain);
+            out.number(data.databaseCount());
+            for (int i = 0; i < data.databaseCount(); i++) {
+                writeDatabase(data.database(i), out, drain);
+            }
+        }
+    }
+
+    public static Keyspace read(FieldReader in) {
+        KeyHasher hasher = new KeyHasher(in.number(), in.number());
+        long version = in.number();
+        long digest = in.number();
+        RemovalVersions removals = readRemovals(in);
+        PersistentMap<String, NamespaceData> namespaces = PersistentMap.empty();
+        long usedBytes = 0;
+        for (int left = in.count(1); left > 0; left--) {
+            String name = in.text();
+            NamespaceData data =
+                    NamespaceData.EMPTY
+                            .withNotifyFlags((int) in.number())
+                            .withScripts(readScripts(in));
+            int databases = in.count(1);
+            for (int i = 0; i < databases; i++) {
+                data = data.withDatabase(i, readDatabase(in, hasher));
+            }
+            namespaces = namespaces.with(name, data);
+            usedBytes += data.usedBytes();
+        }
+        return new Keyspace(hasher, namespaces, removals, version, usedBytes, digest);
+    }
+
+    private static void writeRemovals(RemovalVersions removals, FieldWriter out) {
+        int start = 0;
+        for (int end = 1; end <= RemovalVersions.BUCKETS; end++) {
+            if (end == RemovalVersions.BUCKETS || removals.get(end) != removals.get(start)) {
+                out.number(end - start).number(removals.get(start));
+                start = end;
+            }
+        }
+    }
+
+    private static RemovalVersions readRemovals(FieldReader in) {
+        RemovalVersions removals = RemovalVersions.allAt(0);
+        int bucket = 0;
+        while (bucket < RemovalVersions.BUCKETS) {
+            long length = in.number();
+            long version = in.number();
+            if (length < 1 || length > RemovalVersions.BUCKETS - bucket) {
+                throw new IllegalArgumentException("Invalid run of removal versions: " + length);
+            }
+            for (int i = 0; i < length && version != 0; i++) {
+                removals = removals.with(bucket + i, version);
+            }
+            bucket += (int) length;
+        }
+        return removals;
+    }
+
+    private static void writeScripts(
+            ScriptCache cache, FieldWriter out, Consumer<FieldWriter> drain) {
+        out.number(cache.size());
+        for (ScriptCache.Script script : cache.scripts()) {
+            if (script.isPinned()) {
+                drain.accept(out.text(script.sha()).bytes(script.source()).flag(true));
+            }
+        }
+        for (ScriptCache.Script script : cache.unpinned()) {
+            drain.accept(out.text(script.sha()).bytes(script.source()).flag(false));
+        }
+    }
+
+    private static ScriptCache readScripts(FieldReader in) {
+        ScriptCache cache = ScriptCache.EMPTY;
+        for (int left = in.count(1); left > 0; left--) {
+            cache = cache.with(in.text(), in.bytes(), in.flag());
+        }
+        return cache;
+    }
+
+    private static void writeDatabase(
+            Database database, FieldWriter out, Consumer<FieldWriter> drain) {
+        out.number(database.replacedVersion()).number(database.size());
+        database.entries()
+                .forEach(
+                        entry -> {
+                            drain.accept(
+                                    out.bytes(entry.key())
+                                            .number(entry.deadlineMs())
+                                            .number(entry.version()));
+                            ValueCodec.write(entry.value(), out, drain);
+                        });
+    }
+
+    private static Database readDatabase(FieldReader in, KeyHasher hasher) {
+        Database database = Database.EMPTY.withReplacedVersion(in.number());
+        for (int left = in.count(1); left > 0; left--) {
+            byte[] key = in.bytes();
+            long deadlineMs = in.number();
+            long version = in.number();
+            database =
+                    database.with(
+                            null,
+                            new KeyEntry(
+                                    key,
+                                    hasher.hash(key),
+                                    ValueCodec.read(in, hasher),
+                                    deadlineMs,
+                                    version));
+        }
+        return database;
+    }
+}

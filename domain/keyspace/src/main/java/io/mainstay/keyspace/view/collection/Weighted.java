@@ -1,0 +1,9 @@
+package io.mainstay.keyspace.view.collection;
+
+/// An object that counts towards the memory limit.
+public interface Weighted {
+
+    /// Estimates the heap that the object and its place in a collection use. The result depends
+    /// only on the content, so all replicas agree on it.
+    long usedBytes();
+}
