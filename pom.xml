@@ -158,6 +158,8 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
     <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
+    <rocketmq-4.version>4.9.8</rocketmq-4.version>
+    <rocketmq-5.version>5.3.3</rocketmq-5.version>
     <nacos-1.version>1.4.8</nacos-1.version>
     <nacos-2.version>2.5.1</nacos-2.version>
     <nacos-3.version>3.1.1</nacos-3.version>

@@ -32,6 +32,7 @@ services:
       MAINSTAY_CLUSTER_ADDRESS: node1
       MAINSTAY_KAFKA_ADVERTISED_HOST: node1
       MAINSTAY_KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092
+      MAINSTAY_ROCKETMQ_ADVERTISED_HOST: 127.0.0.1:10911
     volumes: ["node1:/data"]
     ports:
       - 127.0.0.1:9092:9094
@@ -45,6 +46,8 @@ services:
       - 127.0.0.1:8091:8091
       - 127.0.0.1:8848:8848
       - 127.0.0.1:9848:9848
+      - 127.0.0.1:9876:9876
+      - 127.0.0.1:10911:10911
       - 127.0.0.1:36789:36789
       - 127.0.0.1:36790:36790
   node2:
@@ -55,6 +58,7 @@ services:
       MAINSTAY_CLUSTER_ADDRESS: node2
       MAINSTAY_KAFKA_ADVERTISED_HOST: node2
       MAINSTAY_KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9192
+      MAINSTAY_ROCKETMQ_ADVERTISED_HOST: 127.0.0.1:11011
     volumes: ["node2:/data"]
     ports:
       - 127.0.0.1:9192:9094
@@ -68,6 +72,8 @@ services:
       - 127.0.0.1:8191:8091
       - 127.0.0.1:8948:8848
       - 127.0.0.1:9948:9848
+      - 127.0.0.1:9976:9876
+      - 127.0.0.1:11011:10911
       - 127.0.0.1:36889:36789
       - 127.0.0.1:36890:36790
   node3:
@@ -78,6 +84,7 @@ services:
       MAINSTAY_CLUSTER_ADDRESS: node3
       MAINSTAY_KAFKA_ADVERTISED_HOST: node3
       MAINSTAY_KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9292
+      MAINSTAY_ROCKETMQ_ADVERTISED_HOST: 127.0.0.1:11111
     volumes: ["node3:/data"]
     ports:
       - 127.0.0.1:9292:9094
@@ -91,6 +98,8 @@ services:
       - 127.0.0.1:8291:8091
       - 127.0.0.1:9048:8848
       - 127.0.0.1:10048:9848
+      - 127.0.0.1:10076:9876
+      - 127.0.0.1:11111:10911
       - 127.0.0.1:36989:36789
       - 127.0.0.1:36990:36790
 

@@ -52,6 +52,8 @@ spec:
     - {name: metrics, port: 15692, targetPort: metrics}
     - {name: nacos, port: 8848, targetPort: nacos}
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
+    - {name: rocketmq, port: 9876, targetPort: rocketmq}
+    - {name: rocketmq-broker, port: 10911, targetPort: rocketmq-broker}
     - {name: seata, port: 8091, targetPort: seata}
     - {name: spring-config, port: 8888, targetPort: spring-config}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
@@ -135,6 +137,8 @@ spec:
             - {name: metrics, containerPort: 15692}
             - {name: nacos, containerPort: 8848}
             - {name: nacos-grpc, containerPort: 9848}
+            - {name: rocketmq, containerPort: 9876}
+            - {name: rocketmq-broker, containerPort: 10911}
             - {name: seata, containerPort: 8091}
             - {name: spring-config, containerPort: 8888}
             - {name: zookeeper, containerPort: 2181}

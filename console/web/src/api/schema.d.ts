@@ -63,7 +63,8 @@ export type Protocol =
   | "seata"
   | "nacos"
   | "spring-config"
-  | "apollo";
+  | "apollo"
+  | "rocketmq";
 /**
  * An instance, with the fields of its registration that lists and events omit.
  */

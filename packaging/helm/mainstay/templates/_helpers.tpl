@@ -26,6 +26,8 @@ dtm-grpc: 36790
 seata: 8091
 nacos: 8848
 nacos-grpc: 9848
+rocketmq: 9876
+rocketmq-broker: 10911
 spring-config: 8888
 apollo: 8080
 management: 15672

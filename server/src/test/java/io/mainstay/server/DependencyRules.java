@@ -217,6 +217,11 @@ final class DependencyRules {
                                                     not(
                                                             resideInAnyPackage(
                                                                     root + "." + domain + ".api..",
+                                                                    // The topics of a namespace,
+                                                                    // and the codec of their
+                                                                    // records.
+                                                                    root + ".topics.namespace..",
+                                                                    root + ".topics.stream..",
                                                                     // Stateless parsers.
                                                                     root
                                                                             + ".configuration.properties..",
@@ -255,7 +260,9 @@ final class DependencyRules {
                                                     "java.nio.file..")
                                             .or(JavaClass.Predicates.assignableTo(Thread.class))
                                             .or(JavaClass.Predicates.assignableTo(Executor.class))
-                                            .or(JavaClass.Predicates.assignableTo(Random.class))));
+                                            .or(JavaClass.Predicates.assignableTo(Random.class)))
+                            // A domain may store its state through another one.
+                            .allowEmptyShould(true));
         }
     }
 

@@ -24,6 +24,8 @@ public abstract class TestNode implements AutoCloseable {
                     "dtm-grpc",
                     "kafka",
                     "kafka-tls",
+                    "rocketmq",
+                    "rocketmq-broker",
                     "seata");
 
     private static final int NACOS_GRPC_OFFSET = 1_000;
@@ -159,6 +161,11 @@ public abstract class TestNode implements AutoCloseable {
     /// Port of Kafka's protocol over TLS on loopback; 0 if the node does not listen there.
     public int kafkaTlsPort() {
         return port("kafka-tls");
+    }
+
+    /// Returns the value for a RocketMQ client's `namesrvAddr`.
+    public String rocketMqAddress() {
+        return address + ":" + port("rocketmq");
     }
 
     /// Port of Seata's protocol on loopback; 0 if the node does not listen there.

@@ -72,6 +72,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
                         "dtm",
                         "dtm-grpc",
                         "nacos",
+                        "rocketmq",
                         "seata")) {
             command.addAll(List.of("-X", listener + ".port=0"));
         }

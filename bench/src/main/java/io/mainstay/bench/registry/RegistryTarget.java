@@ -71,6 +71,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
                         "dtm",
                         "dtm-grpc",
                         "nacos",
+                        "rocketmq",
                         "rabbitmq",
                         "rabbitmq-metrics",
                         "seata",

@@ -18,11 +18,13 @@ import io.mainstay.head.kafka.KafkaHeadFactory;
 import io.mainstay.head.nacos.NacosHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
+import io.mainstay.head.rocketmq.RocketMqHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.messaging.service.MessagingDomain;
 import io.mainstay.registry.service.RegistryDomain;
+import io.mainstay.rocketmq.service.RocketMqDomain;
 import io.mainstay.topics.service.TopicsDomain;
 import io.mainstay.transactions.service.TransactionDomain;
 
@@ -44,6 +46,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             RegistryDomain.factory(),
                             MessagingDomain.factory(),
                             TopicsDomain.factory(TopicNamespaceLimits::new),
+                            RocketMqDomain.factory(),
                             CoordinationDomain.factory(),
                             ConfigurationDomain.factory(),
                             GatewayDomain.factory(),
@@ -59,6 +62,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new RabbitHeadFactory(),
                             new RabbitMetricsHeadFactory(),
                             new KafkaHeadFactory(),
+                            new RocketMqHeadFactory(),
                             new ZooKeeperHeadFactory(),
                             new DtmHeadFactory(),
                             new DtmGrpcHeadFactory(),

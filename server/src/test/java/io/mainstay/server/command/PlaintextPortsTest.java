@@ -37,6 +37,8 @@ class PlaintextPortsTest {
                 .containsExactlyInAnyOrder(
                         "amqp (5672)",
                         "kafka (9092)",
+                        "rocketmq (9876)",
+                        "rocketmq-broker (10911)",
                         "kafka.plaintext (9094)",
                         "zookeeper (2181)",
                         "zookeeper-tree-2 (2182)",

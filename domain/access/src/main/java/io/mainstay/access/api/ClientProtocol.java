@@ -26,7 +26,9 @@ public enum ClientProtocol implements NumberedEnum {
     NACOS(11),
     /// Spring Cloud Config Server's API.
     SPRING_CONFIG(12),
-    APOLLO(13);
+    APOLLO(13),
+    /// RocketMQ's remoting protocol.
+    ROCKETMQ(14);
 
     private final int number;
 

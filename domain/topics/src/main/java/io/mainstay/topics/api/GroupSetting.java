@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The settings of an individual consumer group or share group. The keys are Kafka's.
+/// The settings of an individual consumer group or share group. The keys are Kafka's, except for `rocketmq.*`.
 public enum GroupSetting {
     SHARE_RESET(
             "share.auto.offset.reset",
@@ -62,7 +62,32 @@ public enum GroupSetting {
             "errors.deadletterqueue.copy.record.enable",
             "false",
             List.of("false", "true"),
-            "Whether a dead letter includes the original record, and not only its topic, partition and offset.");
+            "Whether a dead letter includes the original record, and not only its topic, partition and offset."),
+    ROCKETMQ_CONSUME(
+            "rocketmq.consume.enable",
+            "true",
+            List.of("false", "true"),
+            "Whether the group's RocketMQ consumers receive messages."),
+    ROCKETMQ_BROADCAST(
+            "rocketmq.broadcast.enable",
+            "true",
+            List.of("false", "true"),
+            "Whether RocketMQ consumers may use the group in broadcast mode."),
+    ROCKETMQ_ORDERED(
+            "rocketmq.ordered",
+            "false",
+            List.of("false", "true"),
+            "Whether RocketMQ's gRPC consumers receive messages in order."),
+    ROCKETMQ_MAX_RETRIES(
+            "rocketmq.retry.max",
+            "16",
+            0,
+            999_999_999,
+            "Retries before a RocketMQ message becomes a dead letter, unless the consumer has its own limit."),
+    ROCKETMQ_RETRY_DELAYS(
+            "rocketmq.retry.delays.ms",
+            "10000,30000,60000,120000,180000,240000,300000,360000,420000,480000,540000,600000,1200000,1800000,3600000,7200000",
+            "Delay before each retry of a RocketMQ message; the last one repeats.");
 
     /// Matches the name of a topic that clients may write to.
     private static final Pattern TOPIC_NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
@@ -74,7 +99,7 @@ public enum GroupSetting {
     private final int max;
     private final String description;
 
-    /// Defines a setting whose value is a topic name or empty.
+    /// Defines a setting whose value is a string.
     GroupSetting(String key, String defaultValue, String description) {
         this(key, defaultValue, List.of(), 0, 0, description);
     }
@@ -114,6 +139,10 @@ public enum GroupSetting {
         return description;
     }
 
+    public boolean isKafkaSetting() {
+        return !key.startsWith("rocketmq.");
+    }
+
     public boolean isNumber() {
         return max > 0;
     }
@@ -144,6 +173,12 @@ public enum GroupSetting {
     }
 
     private @Nullable String validate(String value) {
+        if (this == ROCKETMQ_RETRY_DELAYS) {
+            return value.matches("\\d{1,12}(,\\d{1,12}){0,63}")
+                    ? null
+                    : "Invalid %s: '%s' (allowed: 1 to 64 numbers, separated by commas)"
+                            .formatted(key, value);
+        }
         if (!isNumber() && choices.isEmpty()) {
             return TOPIC_NAME.matcher(value).matches()
                     ? null

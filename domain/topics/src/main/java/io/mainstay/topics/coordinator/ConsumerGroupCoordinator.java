@@ -8,6 +8,7 @@ import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ShareProgressStore;
@@ -72,6 +73,7 @@ public final class ConsumerGroupCoordinator {
     private final CoordinatorAssembly coordinator;
     private final OffsetRequestHandler offsets;
     private final GroupRequestRouter requests;
+    final GroupOffsetService offsetService;
 
     /// `null` if there are no other nodes.
     private final @Nullable ClusterConsumerGroupAdmin clusterAdmin;
@@ -163,6 +165,9 @@ public final class ConsumerGroupCoordinator {
                         topicStore::topics,
                         transactions);
         this.requests = new GroupRequestRouter(service(), offsets);
+        this.offsetService =
+                new GroupOffsetService(
+                        offsets, coordinatorPartitions, shared.leaders, shared.platform.clock());
         this.clusterAdmin =
                 rpc == null
                         ? null
@@ -329,6 +334,10 @@ public final class ConsumerGroupCoordinator {
     /// Returns the cluster-wide view of consumer groups for the admin API.
     public ConsumerGroupAdmin admin() {
         return clusterAdmin == null ? localAdmin() : clusterAdmin;
+    }
+
+    public GroupOffsetStore offsetStore() {
+        return offsetService;
     }
 
     /// Describes all groups of the cluster, or fails.

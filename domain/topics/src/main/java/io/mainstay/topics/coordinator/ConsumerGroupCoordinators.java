@@ -70,6 +70,7 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
                         shares,
                         ticker::wakeUp,
                         rpc);
+        GroupOffsetService.serve(storage.leaders(), namespace -> in(namespace).offsetService);
         if (rpc != null) {
             ClusterConsumerGroupAdmin.serve(
                     rpc, storage.leaders(), namespace -> in(namespace).localAdmin());

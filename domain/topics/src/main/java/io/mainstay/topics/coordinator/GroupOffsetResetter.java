@@ -120,17 +120,21 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
 
     private static ResetOutcome outcome(
             OffsetCommitResponseData response, String group, List<OffsetChange> changes) {
-        for (var topic : response.topics()) {
-            for (var partition : topic.partitions()) {
-                Errors error = Errors.forCode(partition.errorCode());
-                if (error != Errors.NONE) {
-                    return new ResetOutcome.Rejected(
-                            error == Errors.UNKNOWN_MEMBER_ID
-                                    ? LocalConsumerGroupAdmin.activeGroupMessage(group)
-                                    : error.message());
-                }
-            }
-        }
-        return new ResetOutcome.Done(changes);
+        Errors error = firstError(response);
+        return switch (error) {
+            case NONE -> new ResetOutcome.Done(changes);
+            case UNKNOWN_MEMBER_ID ->
+                    new ResetOutcome.Rejected(LocalConsumerGroupAdmin.activeGroupMessage(group));
+            default -> new ResetOutcome.Rejected(error.message());
+        };
+    }
+
+    static Errors firstError(OffsetCommitResponseData response) {
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> Errors.forCode(partition.errorCode()))
+                .filter(error -> error != Errors.NONE)
+                .findFirst()
+                .orElse(Errors.NONE);
     }
 }

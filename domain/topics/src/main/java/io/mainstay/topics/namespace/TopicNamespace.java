@@ -1,7 +1,9 @@
 package io.mainstay.topics.namespace;
 
 import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerLag;
+import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ShareGroupDelivery;
@@ -24,6 +26,14 @@ public record TopicNamespace(
         ShareGroupDelivery shares,
         GroupQuota groupQuota,
         GroupOwnership groupOwnership) {
+
+    public ConsumerGroupAdmin groupAdmin() {
+        return groups.admin();
+    }
+
+    public GroupOffsetStore groupOffsets() {
+        return groups.offsetStore();
+    }
 
     /// Returns the topics that clients have created, which count towards the quotas.
     public List<TopicView> clientTopics() {

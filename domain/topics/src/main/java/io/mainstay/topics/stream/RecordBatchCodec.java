@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Encodes records as one batch, and decodes batches into records.
-final class RecordBatchCodec {
+public final class RecordBatchCodec {
 
     /// The limit for the heap of one record, because a small batch can expand to any size. A
     /// delivery copies the record twice more.
@@ -48,7 +48,17 @@ final class RecordBatchCodec {
 
     private RecordBatchCodec() {}
 
-    static ByteBuffer encode(List<Entry> records) {
+    /// Whether decoding these batches may cost far more than their size suggests.
+    public static boolean hasCompressedBatch(ByteBuffer batches) {
+        for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+            if (batch.isCompressed()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public static ByteBuffer encode(List<Entry> records) {
         return MemoryRecords.withRecords(
                         Compression.NONE,
                         records.stream().map(RecordBatchCodec::record).toArray(SimpleRecord[]::new))
@@ -68,7 +78,7 @@ final class RecordBatchCodec {
     /// The records from an offset on, excluding those of aborted transactions.
     ///
     /// @param next the offset to read next
-    record Decoded(List<Entry> records, long next) {}
+    public record Decoded(List<Entry> records, long next) {}
 
     /// @throws OversizedRecordException only for the first record; a read stops before a later one
     static Decoded decode(long offset, ByteBuffer batches, List<AbortedTransaction> aborted) {
@@ -80,6 +90,16 @@ final class RecordBatchCodec {
             ByteBuffer batches,
             List<AbortedTransaction> aborted,
             long maxRecordBytes) {
+        return decode(offset, batches, aborted, maxRecordBytes, Integer.MAX_VALUE);
+    }
+
+    /// Decodes at most `maxRecords`, which must be positive.
+    public static Decoded decode(
+            long offset,
+            ByteBuffer batches,
+            List<AbortedTransaction> aborted,
+            long maxRecordBytes,
+            int maxRecords) {
         ArrayDeque<AbortedTransaction> upcoming =
                 new ArrayDeque<>(
                         aborted.stream()
@@ -101,7 +121,7 @@ final class RecordBatchCodec {
                     abortedProducers.remove(batch.producerId());
                 }
             } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
-                room = add(bytes, offset, room, maxRecordBytes, found);
+                room = add(bytes, offset, room, maxRecordBytes, maxRecords, found);
                 if (room <= 0) {
                     return new Decoded(found, found.getLast().offset() + 1);
                 }
@@ -121,7 +141,12 @@ final class RecordBatchCodec {
     /// Adds the records that fit into `room` bytes, and returns the remaining bytes; none if a
     /// record was left out. The first record of a read may exceed the room.
     private static long add(
-            ByteBuffer batch, long offset, long room, long maxRecordBytes, List<Entry> found) {
+            ByteBuffer batch,
+            long offset,
+            long room,
+            long maxRecordBytes,
+            int maxRecords,
+            List<Entry> found) {
         long left = room;
         try (StoredBatchReader reader = new StoredBatchReader(batch)) {
             while (left > 0 && reader.next()) {
@@ -143,7 +168,7 @@ final class RecordBatchCodec {
                                         key,
                                         value,
                                         readHeaders(reader, headers)));
-                        left -= bytes;
+                        left = found.size() < maxRecords ? left - bytes : 0;
                         continue;
                     }
                 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 

@@ -30,7 +30,11 @@ record GroupConfigs(GroupSettingStore settings) {
         List<String> keys = resource.configurationKeys();
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         for (GroupSetting setting : GroupSetting.values()) {
-            if (keys != null && !keys.isEmpty() && !keys.contains(setting.key())) {
+            boolean isListed =
+                    keys == null || keys.isEmpty()
+                            ? setting.isKafkaSetting() || overrides.containsKey(setting.key())
+                            : keys.contains(setting.key());
+            if (!isListed) {
                 continue;
             }
             ConfigSource source =

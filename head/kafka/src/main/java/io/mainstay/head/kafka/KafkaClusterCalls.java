@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicStore;

@@ -5,6 +5,7 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;

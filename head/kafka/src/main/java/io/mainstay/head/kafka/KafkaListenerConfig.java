@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.TlsKeyFiles;
 
 import org.apache.kafka.common.security.auth.SecurityProtocol;

@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;

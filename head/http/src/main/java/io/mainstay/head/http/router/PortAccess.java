@@ -21,7 +21,15 @@ public final class PortAccess {
 
     /// Heads that require credentials as soon as any user exists, and cannot be closed by name.
     private static final List<String> HEADS_CLOSED_BY_USERS =
-            List.of("kafka", "dtm", "dtm-grpc", "seata", "nacos", "spring-config", "apollo");
+            List.of(
+                    "kafka",
+                    "rocketmq",
+                    "dtm",
+                    "dtm-grpc",
+                    "seata",
+                    "nacos",
+                    "spring-config",
+                    "apollo");
 
     private final AccessControl access;
     private final NodeStatus node;

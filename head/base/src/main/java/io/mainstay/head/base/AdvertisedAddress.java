@@ -1,15 +1,15 @@
-package io.mainstay.head.kafka;
+package io.mainstay.head.base;
 
 import org.jspecify.annotations.Nullable;
 
 /// The address that clients are instructed to connect to.
 ///
 /// @param port the port, or 0 for the one that the client connected to
-record AdvertisedAddress(String host, int port) {
+public record AdvertisedAddress(String host, int port) {
 
     /// Parses `host`, `host:port`, or a bracketed IPv6 address with an optional port. Returns
     /// `null` if the text is invalid.
-    static @Nullable AdvertisedAddress parse(String text) {
+    public static @Nullable AdvertisedAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         boolean withPort = colon > text.lastIndexOf(']') && colon >= 0;
         String host = withPort ? text.substring(0, colon) : text;

@@ -1,0 +1,15 @@
+package io.mainstay.rocketmq.api;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// Limits the reads of one client, so that the long polls that one message wakes do not all load it at once. As an executor, it decodes their messages.
+public interface ReadThrottle extends Executor {
+    /// Starts a read once the client can take its result.
+    ///
+    /// @param read returns a future that completes when the result has been handed over
+    default void admit(Supplier<CompletableFuture<?>> read) {
+        var _ = read.get();
+    }
+}

@@ -1,0 +1,61 @@
+package io.mainstay.rocketmq.api;
+
+import org.jspecify.annotations.Nullable;
+
+/// Validates RocketMQ's names of topics and groups, and maps topic names to stored ones. Group names are stored unchanged.
+///
+/// RocketMQ allows `%` and `|` but no dot, and stored names allow the reverse. So `%` is stored as `.`, and `|` as `.-.`.
+public final class RocketMqNames {
+    public static final String CLUSTER = "DefaultCluster";
+    public static final String BROKER = "mainstay";
+    public static final String RETRY_PREFIX = "%RETRY%";
+    public static final String DEAD_LETTER_PREFIX = "%DLQ%";
+    public static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
+
+    private static final int MAX_TOPIC_LENGTH = 249;
+
+    private RocketMqNames() {}
+
+    /// @throws BrokerException if the name is invalid
+    public static String storedTopic(String topic) {
+        checkName("topic", topic, MAX_TOPIC_LENGTH);
+        String stored = topic.replace('%', '.').replace("|", ".-.");
+        if (!clientTopic(stored).equals(topic)) {
+            throw BrokerException.invalid(
+                    "Invalid topic name '" + topic + "': '%-%' and '%-|' are reserved");
+        }
+        return stored;
+    }
+
+    public static String clientTopic(String stored) {
+        return stored.replace(".-.", "|").replace('.', '%');
+    }
+
+    /// @throws BrokerException if the name is invalid
+    public static void checkGroup(String group) {
+        checkName("group", group, MAX_TOPIC_LENGTH - RETRY_PREFIX.length());
+    }
+
+    /// Returns the group that a retry or dead letter topic belongs to; `null` for other topics.
+    public static @Nullable String groupOf(String topic) {
+        if (topic.startsWith(RETRY_PREFIX)) {
+            return topic.substring(RETRY_PREFIX.length());
+        }
+        return topic.startsWith(DEAD_LETTER_PREFIX)
+                ? topic.substring(DEAD_LETTER_PREFIX.length())
+                : null;
+    }
+
+    private static void checkName(String kind, String name, int maxLength) {
+        boolean valid = !name.isEmpty() && name.length() <= maxLength;
+        for (int i = 0; valid && i < name.length(); i++) {
+            char c = name.charAt(i);
+            valid = c < 128 && (Character.isLetterOrDigit(c) || "%|_-".indexOf(c) >= 0);
+        }
+        if (!valid) {
+            throw BrokerException.invalid(
+                    "Invalid %s name '%.255s' (allowed: 1 to %d characters from a-z, A-Z, 0-9, '%%', '|', '_' and '-')"
+                            .formatted(kind, name, maxLength));
+        }
+    }
+}

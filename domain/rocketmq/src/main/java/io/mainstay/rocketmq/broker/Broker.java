@@ -1,0 +1,181 @@
+package io.mainstay.rocketmq.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Principal;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.NodeServices;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Platform;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.Message;
+import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.topics.api.HeldRecords;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.MessageId;
+import io.mainstay.topics.api.QueueLocks;
+import io.mainstay.topics.namespace.GroupAdmission;
+import io.mainstay.topics.namespace.GroupQuota;
+import io.mainstay.topics.namespace.TopicNamespace;
+import io.mainstay.topics.namespace.TopicNamespaces;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/// The broker of one node, which heads get from the node's services. Thread-safe.
+public final class Broker implements AutoCloseable {
+    private static final int MAX_ADMITTED_GROUPS = 10_000;
+
+    final Clock clock;
+    final HeldRecords held;
+    final OrderlyLocks locks;
+    final BrokerScheduler scheduler;
+    final OffsetCommitter offsets;
+    final BrokerMetrics metrics = new BrokerMetrics();
+
+    private final TopicNamespaces namespaces;
+    private final BrokerSettings settings;
+    private final BooleanSupplier isFinalized;
+    private final MessageReader reader;
+    private final MessageWriter writer;
+    private final ClientRegistry clients;
+
+    /// The groups that have recently passed their namespace's quota.
+    private final Set<GroupKey> withinQuota = ConcurrentHashMap.newKeySet();
+
+    /// @param isFinalized whether all nodes support format level 5
+    public Broker(
+            NodeServices services,
+            Platform platform,
+            SettingValues values,
+            BooleanSupplier isFinalized) {
+        this.isFinalized = isFinalized;
+        clock = platform.clock();
+        settings = BrokerSettings.of(values);
+        namespaces = services.get(TopicNamespaces.class);
+        held = services.get(HeldRecords.class);
+        locks = new OrderlyLocks(services.get(QueueLocks.class));
+        scheduler = new BrokerScheduler(platform.threads());
+        reader = new MessageReader(name -> namespaces.in(name).store(), scheduler, clock);
+        writer = new MessageWriter(name -> namespaces.in(name).store(), held, scheduler, clock);
+        offsets = new OffsetCommitter(name -> namespaces.in(name).groupOffsets(), scheduler, clock);
+        clients = new ClientRegistry(services.get(PeerRpc.class), clock);
+        held.setChecker(this::checkTransaction, settings.checkIntervalMs(), settings.maxChecks());
+        ServiceRuntime runtime = services.get(ServiceRuntime.class);
+        runtime.every(ServiceRuntime.TICK, scheduler::tick);
+        runtime.every(ServiceRuntime.TICK, reader::tick);
+        runtime.every(ServiceRuntime.TICK, clients::notifyChanges);
+        runtime.every(Duration.ofSeconds(1), offsets::flushAll);
+        runtime.every(Duration.ofSeconds(10), clients::expireMembers);
+        runtime.every(Duration.ofSeconds(30), withinQuota::clear);
+    }
+
+    /// Returns the broker as a user may use it in its home namespace. Cheap.
+    ///
+    /// @param host the client's IP address, for ACLs
+    public BrokerSession session(Principal user, String host) {
+        if (!isFinalized.getAsBoolean()) {
+            throw BrokerException.unavailable(
+                    "RocketMQ is not available until the upgrade is completed with 'mainstay cluster finalize'");
+        }
+        TopicNamespace namespace = namespaces.in(user.home());
+        BrokerPermissions permissions = new BrokerPermissions(user, host, namespace.acls());
+        permissions.checkRole(Action.READ);
+        return new BrokerSession(this, namespace, permissions);
+    }
+
+    /// Returns the producer group that gets the checks of a topic's half messages that name no group.
+    public static String producerGroupOf(String topic) {
+        return "topic:" + topic;
+    }
+
+    /// Asks the producers in turn, because one may not know the outcome.
+    private boolean checkTransaction(MessageId id, HeldRecords.Content content) {
+        StoredMessage half = RecordMapping.decodeHeld(id, content.batch());
+        String group =
+                half.message()
+                        .properties()
+                        .getOrDefault(Message.PRODUCER_GROUP, producerGroupOf(half.topic()));
+        var producers = clients.local(new GroupKey(id.topic().namespace(), group, true));
+        for (int i = 0; i < producers.size(); i++) {
+            var producer =
+                    producers.get(
+                            Math.floorMod(
+                                    id.offset() + content.status().checks() + i, producers.size()));
+            if (producer.permissions().allowsTopic(KafkaAcl.WRITE, half.topic())
+                    && producer.channel().checkTransaction(half)) {
+                metrics.checks.increment();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    CompletableFuture<GroupAdmission> checkQuota(GroupKey key, GroupQuota quota) {
+        if (!quota.needsCheck(key.name()) || withinQuota.contains(key)) {
+            return completedFuture(GroupAdmission.ADMITTED);
+        }
+        return quota.admit(key.name())
+                .thenApply(
+                        admission -> {
+                            if (admission instanceof GroupAdmission.Admitted
+                                    && withinQuota.size() < MAX_ADMITTED_GROUPS) {
+                                withinQuota.add(key);
+                            }
+                            return admission;
+                        });
+    }
+
+    /// Returns the `host:port` of a listener at the other reachable nodes, by node id.
+    public SortedMap<Integer, String> remoteEndpoints(String listener) {
+        return namespaces.in(NamespaceName.DEFAULT).store().remoteEndpoints(listener);
+    }
+
+    public int nodeId() {
+        return namespaces.in(NamespaceName.DEFAULT).store().nodeId();
+    }
+
+    public BrokerSettings settings() {
+        return settings;
+    }
+
+    public MessageReader reader() {
+        return reader;
+    }
+
+    public MessageWriter writer() {
+        return writer;
+    }
+
+    public ClientRegistry clients() {
+        return clients;
+    }
+
+    public BrokerMetrics metrics() {
+        return metrics;
+    }
+
+    /// Returns the executor for work that is too expensive for an event loop or an apply thread.
+    public Executor workers() {
+        return scheduler;
+    }
+
+    public void registerMetrics(MetricRegistry meters) {
+        metrics.register(meters, reader);
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

@@ -1,0 +1,45 @@
+package io.mainstay.rocketmq.broker;
+
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/// Counts the messages that pass through this node. Thread-safe.
+public final class BrokerMetrics {
+    final LongAdder sent = new LongAdder();
+    final LongAdder retried = new LongAdder();
+    final LongAdder deadLettered = new LongAdder();
+    final LongAdder checks = new LongAdder();
+    private final LongAdder delivered = new LongAdder();
+
+    public void onDelivered(int messages) {
+        delivered.add(messages);
+    }
+
+    void register(MetricRegistry meters, MessageReader reader) {
+        meters.counter(
+                Metric.of("rocketmq.messages.sent", "Messages stored for RocketMQ producers"),
+                sent::sum);
+        meters.counter(
+                Metric.of(
+                        "rocketmq.messages.delivered", "Messages delivered to RocketMQ consumers"),
+                delivered::sum);
+        meters.counter(
+                Metric.of(
+                        "rocketmq.retries",
+                        "Messages that RocketMQ consumers returned for a retry"),
+                retried::sum);
+        meters.counter(
+                Metric.of("rocketmq.dead.letters", "Messages moved to RocketMQ dead letter topics"),
+                deadLettered::sum);
+        meters.counter(
+                Metric.of(
+                        "rocketmq.transaction.checks",
+                        "Transaction checks sent to RocketMQ producers"),
+                checks::sum);
+        meters.gauge(
+                Metric.of("rocketmq.polls.waiting", "Long polls that are waiting for a message"),
+                reader::waitingPolls);
+    }
+}

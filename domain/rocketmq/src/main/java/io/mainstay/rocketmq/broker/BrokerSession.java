@@ -1,0 +1,571 @@
+package io.mainstay.rocketmq.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Principal;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.BrokerException.Reason;
+import io.mainstay.rocketmq.api.ClientChannel;
+import io.mainstay.rocketmq.api.GroupConfig;
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.rocketmq.api.Message;
+import io.mainstay.rocketmq.api.MessageFilter;
+import io.mainstay.rocketmq.api.PullRequest;
+import io.mainstay.rocketmq.api.PullResult;
+import io.mainstay.rocketmq.api.RocketMqNames;
+import io.mainstay.rocketmq.api.SendReceipt;
+import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.HeldRecords;
+import io.mainstay.topics.api.Hold;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.MessageId;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.QueueLocks;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.namespace.GroupAdmission;
+import io.mainstay.topics.namespace.GroupOwnership;
+import io.mainstay.topics.namespace.TopicNamespace;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// The broker as one user may use it. Topics have their RocketMQ names. A method that takes a [TopicView] expects one that this session has returned for the same operation. Immutable.
+public final class BrokerSession {
+    /// The max queues of a topic that a send creates.
+    public static final int MAX_DEFAULT_QUEUES = 8;
+
+    /// Fits a batch of 4 MiB with the headers of its records.
+    public static final Map<String, String> TOPIC_SETTINGS =
+            Map.of(TopicSetting.MAX_MESSAGE_BYTES.key(), Integer.toString(8 << 20));
+
+    private static final int DECISION_ATTEMPTS = 3;
+
+    private final Broker broker;
+    private final TopicNamespace namespace;
+    private final TopicStore store;
+    private final BrokerPermissions permissions;
+
+    BrokerSession(Broker broker, TopicNamespace namespace, BrokerPermissions permissions) {
+        this.broker = broker;
+        this.namespace = namespace;
+        this.store = namespace.store();
+        this.permissions = permissions;
+    }
+
+    public TopicNamespace namespace() {
+        return namespace;
+    }
+
+    public BrokerPermissions permissions() {
+        return permissions;
+    }
+
+    /// Authorizes an operation of [KafkaAcl] on a topic, and finds the topic.
+    public CompletableFuture<TopicView> topic(byte operation, String name) {
+        return findTopic(operation, name)
+                .thenApply(found -> found.orElseThrow(() -> noTopic(name)));
+    }
+
+    public CompletableFuture<Optional<TopicView>> findTopic(byte operation, String name) {
+        permissions.checkTopic(operation, name);
+        String stored = RocketMqNames.storedTopic(name);
+        return lookUp(topics -> Optional.ofNullable(topics.topic(stored)));
+    }
+
+    /// Returns a view of the topic that has this queue, if another node has just added it.
+    public CompletableFuture<TopicView> withQueue(TopicView topic, int queue) {
+        return queue < topic.partitions()
+                ? completedFuture(topic)
+                : store.awaitCurrentTopics()
+                        .thenApply(
+                                _ ->
+                                        Objects.requireNonNullElse(
+                                                store.topics().topic(topic.id()), topic));
+    }
+
+    /// Concludes that something is absent only from a current view.
+    private <T> CompletableFuture<Optional<T>> lookUp(Function<TopicsView, Optional<T>> lookup) {
+        Optional<T> found = lookup.apply(store.topics());
+        if (found.isPresent()) {
+            return completedFuture(found);
+        }
+        return store.awaitCurrentTopics()
+                .thenApply(
+                        isCurrent -> {
+                            if (!isCurrent) {
+                                throw BrokerException.unavailable(
+                                        "This node cannot reach a majority of the cluster");
+                            }
+                            return lookup.apply(store.topics());
+                        });
+    }
+
+    static BrokerException noTopic(String name) {
+        return new BrokerException(Reason.NO_TOPIC, "Topic '" + name + "' does not exist");
+    }
+
+    /// Returns the topic, after creating it if it is missing.
+    public CompletableFuture<TopicView> createTopic(String name, int queues) {
+        permissions.checkTopic(KafkaAcl.CREATE, name);
+        return ensureTopic(name, queues);
+    }
+
+    private CompletableFuture<TopicView> ensureTopic(String name, int queues) {
+        String stored = RocketMqNames.storedTopic(name);
+        if (store.topics().topic(stored) instanceof TopicView existing) {
+            return completedFuture(existing);
+        }
+        return store.change(new TopicChange.Create(stored, queues, TOPIC_SETTINGS))
+                .thenApply(
+                        outcome ->
+                                store.topics().topic(stored) instanceof TopicView created
+                                        ? created
+                                        : topicOf(outcome));
+    }
+
+    /// Returns the changed topic, or throws the reason why there is none.
+    public static TopicView topicOf(TopicChangeOutcome outcome) {
+        return switch (outcome) {
+            case TopicChangeOutcome.Done(TopicView topic) -> topic;
+            case TopicChangeOutcome.Unknown(String message) ->
+                    throw new BrokerException(Reason.UNKNOWN, message);
+            case TopicChangeOutcome.Rejected(var reason, String message) ->
+                    throw new BrokerException(
+                            switch (reason) {
+                                case UNAVAILABLE, EXISTS -> Reason.UNAVAILABLE;
+                                case QUOTA_EXCEEDED -> Reason.DENIED;
+                                case NOT_FOUND -> Reason.NO_TOPIC;
+                                default -> Reason.INVALID;
+                            },
+                            message);
+        };
+    }
+
+    /// Finds a topic for writing, and creates it if the node's settings allow that.
+    public CompletableFuture<TopicView> topicForSend(String name, int queues) {
+        return findTopic(KafkaAcl.WRITE, name)
+                .thenCompose(
+                        found -> {
+                            if (found.isPresent()) {
+                                return completedFuture(found.get());
+                            }
+                            if (name.equals(RocketMqNames.TRACE_TOPIC)) {
+                                return ensureTopic(name, 1);
+                            }
+                            if (!broker.settings().createsTopics()) {
+                                throw noTopic(name);
+                            }
+                            return createTopic(name, Math.clamp(queues, 1, MAX_DEFAULT_QUEUES));
+                        });
+    }
+
+    /// Finds or creates a group's retry or dead letter topic, for writing.
+    public CompletableFuture<TopicView> groupTopic(String prefix, String group) {
+        permissions.checkTopic(KafkaAcl.WRITE, prefix + group);
+        return ensureTopic(prefix + group, 1);
+    }
+
+    /// Stores all of the messages or none. A single one may be delayed or transactional.
+    public CompletableFuture<SendReceipt> send(TopicView topic, int queue, List<Message> messages) {
+        MessageReader.checkQueue(topic, queue);
+        if (messages.isEmpty()) {
+            throw BrokerException.invalidMessage("The batch has no messages");
+        }
+        Hold hold = null;
+        for (Message message : messages) {
+            Message.checkBodySize(message.body());
+            hold = HoldPolicy.of(message, broker.clock.wallMs(), broker.settings().firstCheckMs());
+            if (hold != null && messages.size() > 1) {
+                throw BrokerException.invalidMessage(
+                        "A batch cannot have delayed or transactional messages");
+            }
+        }
+        return counting(
+                broker.metrics.sent,
+                messages.size(),
+                hold == null
+                        ? broker.writer().append(topic, queue, messages)
+                        : broker.writer().hold(topic, queue, messages.getFirst(), hold));
+    }
+
+    private static CompletableFuture<SendReceipt> counting(
+            LongAdder counter, int messages, CompletableFuture<SendReceipt> write) {
+        return write.thenApply(
+                receipt -> {
+                    counter.add(messages);
+                    return receipt;
+                });
+    }
+
+    /// @return false if the half message already had a decision, or does not exist
+    public CompletableFuture<Boolean> endTransaction(long id, String uniqueKey, boolean commit) {
+        long token = Hold.tokenOf(uniqueKey);
+        return decide(
+                id,
+                held ->
+                        commit
+                                ? broker.held.commit(held, token)
+                                : broker.held.rollBack(held, token));
+    }
+
+    /// Deletes a delayed message.
+    ///
+    /// @return false if it is already delivered or recalled
+    public CompletableFuture<Boolean> recall(String topic, long id, String uniqueKey) {
+        permissions.checkTopic(KafkaAcl.WRITE, topic);
+        return decide(
+                id,
+                held -> {
+                    if (!held.topic().name().equals(RocketMqNames.storedTopic(topic))) {
+                        throw noMessage(id);
+                    }
+                    return broker.held.recall(held, Hold.tokenOf(uniqueKey));
+                });
+    }
+
+    private CompletableFuture<Boolean> decide(
+            long id, Function<MessageId, CompletableFuture<HeldRecords.Outcome>> decision) {
+        permissions.checkRole(Action.WRITE);
+        return resolve(KafkaAcl.WRITE, id)
+                .thenCompose(
+                        found ->
+                                found.held()
+                                        ? repeat(() -> decision.apply(found), DECISION_ATTEMPTS)
+                                        : completedFuture(HeldRecords.Outcome.NOT_HELD))
+                .thenApply(
+                        outcome ->
+                                switch (outcome) {
+                                    case DONE -> true;
+                                    case NOT_HELD -> false;
+                                    case UNAVAILABLE ->
+                                            throw BrokerException.unavailable(
+                                                    "The message's queue has no reachable leader");
+                                    case UNKNOWN ->
+                                            throw new BrokerException(
+                                                    Reason.UNKNOWN,
+                                                    "The request may or may not have taken effect");
+                                });
+    }
+
+    /// Clients send decisions one way, and do not repeat them.
+    private CompletableFuture<HeldRecords.Outcome> repeat(
+            Supplier<CompletableFuture<HeldRecords.Outcome>> decision, int attempts) {
+        return decision.get()
+                .thenCompose(
+                        first -> {
+                            boolean isUnknown = first == HeldRecords.Outcome.UNKNOWN;
+                            if (attempts == 1
+                                    || !(isUnknown || first == HeldRecords.Outcome.UNAVAILABLE)) {
+                                return completedFuture(first);
+                            }
+                            return completedFuture(first)
+                                    .thenComposeAsync(
+                                            _ -> repeat(decision, attempts - 1),
+                                            broker.scheduler::defer)
+                                    .thenApply(
+                                            later ->
+                                                    isUnknown && later != HeldRecords.Outcome.DONE
+                                                            ? first
+                                                            : later);
+                        });
+    }
+
+    /// Finds the place of a message in this namespace, and authorizes an operation on its topic.
+    public CompletableFuture<MessageId> resolve(byte operation, long id) {
+        return lookUp(topics -> Optional.ofNullable(MessageId.resolve(topics, id)))
+                .thenApply(
+                        found -> {
+                            MessageId place = found.orElseThrow(() -> noMessage(id));
+                            permissions.checkTopic(
+                                    operation, RocketMqNames.clientTopic(place.topic().name()));
+                            return place;
+                        });
+    }
+
+    private static BrokerException noMessage(long id) {
+        return new BrokerException(Reason.NO_MESSAGE, "No message has the id " + id);
+    }
+
+    /// Reads a message by its id, also a held one.
+    public CompletableFuture<StoredMessage> message(long id) {
+        return resolve(KafkaAcl.READ, id)
+                .thenCompose(place -> place.held() ? heldMessage(place) : queuedMessage(place));
+    }
+
+    private CompletableFuture<StoredMessage> heldMessage(MessageId place) {
+        return broker.held
+                .read(place)
+                .handleAsync(
+                        (content, failure) -> {
+                            if (failure != null) {
+                                throw MessageReader.noLeader(place.topic(), place.partition());
+                            }
+                            return RecordMapping.decodeHeld(
+                                    place,
+                                    content.orElseThrow(() -> noMessage(place.toLong())).batch());
+                        },
+                        broker.scheduler);
+    }
+
+    private CompletableFuture<StoredMessage> queuedMessage(MessageId place) {
+        long id = place.toLong();
+        return broker.reader()
+                .readCurrent(
+                        new PullRequest(
+                                place.topic(),
+                                place.partition(),
+                                place.offset(),
+                                1,
+                                1,
+                                MessageFilter.ALL,
+                                0))
+                .thenApply(
+                        result ->
+                                result.messages().stream()
+                                        .filter(found -> found.id() == id)
+                                        .findFirst()
+                                        .orElseThrow(() -> noMessage(id)));
+    }
+
+    /// See [MessageReader#read].
+    public CompletableFuture<PullResult> read(PullRequest request) {
+        return broker.reader().read(request);
+    }
+
+    public CompletableFuture<PartitionOffsets> range(TopicView topic, int queue) {
+        return broker.reader().range(topic, queue);
+    }
+
+    /// Returns the offset of the first message that was stored at that time or later, or else the end.
+    public CompletableFuture<Long> offsetForTime(TopicView topic, int queue, long timeMs) {
+
+        // The end is read first, so that a message that arrives during the search is not skipped.
+        return range(topic, queue)
+                .thenCompose(
+                        range ->
+                                store.offsetForTime(topic, queue, Math.max(0, timeMs))
+                                        .handle(
+                                                (found, failure) -> {
+                                                    if (failure != null) {
+                                                        throw MessageReader.noLeader(topic, queue);
+                                                    }
+                                                    return found.map(TopicStore.TimedOffset::offset)
+                                                            .orElse(range.stableEnd());
+                                                }));
+    }
+
+    public GroupConfig groupConfig(String group) {
+        RocketMqNames.checkGroup(group);
+        return GroupConfig.of(namespace.groupSettings(), group);
+    }
+
+    /// Completes if the user may receive messages in a group now.
+    public CompletableFuture<Void> admit(String group) {
+        return authorize(group).thenRun(() -> checkEnabled(group, GroupSetting.ROCKETMQ_CONSUME));
+    }
+
+    void checkEnabled(String group, GroupSetting setting) {
+        if (!Boolean.parseBoolean(namespace.groupSettings().value(group, setting))) {
+            throw BrokerException.denied("Group '%s' has %s=false".formatted(group, setting.key()));
+        }
+    }
+
+    /// Applies the ACLs, the namespace's quota of groups, and the ownership that keeps read-only users out of others' groups.
+    public CompletableFuture<Void> authorize(String group) {
+        permissions.checkGroup(KafkaAcl.READ, group);
+        return broker.checkQuota(key(group, false), namespace.groupQuota())
+                .thenCompose(
+                        quota ->
+                                quota instanceof GroupAdmission.Admitted
+                                        ? checkOwner(group)
+                                        : completedFuture(quota))
+                .thenAccept(
+                        admission -> {
+                            switch (admission) {
+                                case GroupAdmission.Admitted() -> {}
+                                case GroupAdmission.Denied(String message) -> {
+                                    AuditLog.denied(
+                                            permissions.user().name(),
+                                            "use of consumer group '" + group + "'",
+                                            message);
+                                    throw BrokerException.denied(message);
+                                }
+                                case GroupAdmission.OverQuota(String message) ->
+                                        throw BrokerException.denied(message);
+                                case GroupAdmission.Unavailable() ->
+                                        throw BrokerException.unavailable(
+                                                ConsumerGroupAdmin.UNAVAILABLE);
+                            }
+                        });
+    }
+
+    private CompletableFuture<GroupAdmission> checkOwner(String group) {
+        GroupOwnership ownership = namespace.groupOwnership();
+        String owner = ownership.owner(group);
+        Principal user = permissions.user();
+        if (permissions.hasRole(Action.WRITE)) {
+            return owner == null
+                    ? completedFuture(GroupAdmission.ADMITTED)
+                    : ownership.release(group).thenApply(_ -> GroupAdmission.ADMITTED);
+        }
+        return user.name().equals(owner) || permissions.isInvitedTo(group)
+                ? completedFuture(GroupAdmission.ADMITTED)
+                : ownership.claim(group, user.name(), user.createdMs());
+    }
+
+    /// Authorizes a request of a client in a consumer group.
+    public CompletableFuture<QueueConsumer> consumer(ClientChannel channel, String group) {
+        GroupKey key = key(group, false);
+        GroupMember member = broker.clients().memberOf(key, channel);
+        return authorize(group)
+                .thenCompose(_ -> broker.clients().view(key))
+                .thenApply(view -> new QueueConsumer(broker, this, key, view, member));
+    }
+
+    /// Retries a message that a consumer has failed to process, or makes it a dead letter.
+    ///
+    /// @param clientId the message's unique key or offset message id, or empty. After a restore from a backup, the id alone may name another message
+    /// @param delayLevel 0 for the group's schedule; negative for no retry
+    public CompletableFuture<SendReceipt> sendBack(
+            String group, long id, String clientId, int delayLevel, int maxRetries) {
+        permissions.checkRole(Action.WRITE);
+        return authorize(group)
+                .thenCompose(_ -> resolve(KafkaAcl.READ, id))
+                .thenCompose(this::queuedMessage)
+                .thenCompose(
+                        stored -> {
+                            if (!clientId.isEmpty()
+                                    && !clientId.equals(stored.message().uniqueKey())
+                                    && !clientId.toLowerCase(Locale.ROOT)
+                                            .endsWith(HexFormat.of().toHexDigits(id))) {
+                                throw noMessage(id);
+                            }
+                            int retries = stored.message().retries();
+                            if (delayLevel < 0 || retries >= maxRetries) {
+                                return deadLetter(group, stored);
+                            }
+                            return retry(
+                                    group,
+                                    stored,
+                                    delayLevel == 0
+                                            ? groupConfig(group).retryDelayMs(retries)
+                                            : HoldPolicy.levelMs(delayLevel));
+                        });
+    }
+
+    /// Delivers a copy of a message through the group's retry topic, with one more retry counted.
+    public CompletableFuture<SendReceipt> retry(String group, StoredMessage stored, long delayMs) {
+        Message copy = afterFailure(group, stored);
+        return counting(
+                broker.metrics.retried,
+                1,
+                groupTopic(RocketMqNames.RETRY_PREFIX, group)
+                        .thenCompose(
+                                topic ->
+                                        broker.writer()
+                                                .hold(
+                                                        topic,
+                                                        0,
+                                                        copy,
+                                                        Hold.delay(
+                                                                delayMs,
+                                                                Hold.tokenOf(copy.uniqueKey())))));
+    }
+
+    /// Stores a copy of a message in the group's dead letter topic, with one more retry counted.
+    public CompletableFuture<SendReceipt> deadLetter(String group, StoredMessage stored) {
+        return deadLetter(group, afterFailure(group, stored));
+    }
+
+    public CompletableFuture<SendReceipt> deadLetter(String group, Message message) {
+        return counting(
+                broker.metrics.deadLettered,
+                1,
+                groupTopic(RocketMqNames.DEAD_LETTER_PREFIX, group)
+                        .thenCompose(
+                                topic ->
+                                        broker.writer()
+                                                .append(
+                                                        topic,
+                                                        0,
+                                                        List.of(
+                                                                message.with(
+                                                                        Message.DELAY_LEVEL,
+                                                                        null)))));
+    }
+
+    private static Message afterFailure(String group, StoredMessage stored) {
+        Message message = stored.message();
+        if (message.property(Message.RETRY_TOPIC) == null
+                || !stored.topic().equals(RocketMqNames.RETRY_PREFIX + group)) {
+            message = message.with(Message.RETRY_TOPIC, stored.topic());
+        }
+        if (message.property(Message.ORIGIN_ID) == null) {
+            message = message.with(Message.ORIGIN_ID, message.uniqueKey());
+        }
+        return message.withRetries(message.retries() + 1);
+    }
+
+    private GroupKey key(String group, boolean ofProducers) {
+        return new GroupKey(namespace.name(), group, ofProducers);
+    }
+
+    /// Adds a client to a group for two minutes. A consumer must have been [authorized][#authorize], and its filters must be valid.
+    public void join(ClientChannel channel, String group, GroupMember member) {
+        boolean isProducer = member.kind() == GroupMember.Kind.PRODUCER;
+        if (!isProducer) {
+            permissions.checkGroup(KafkaAcl.READ, group);
+        } else if (group.length() > QueueLocks.MAX_NAME_LENGTH) {
+            throw BrokerException.invalid("The name of the producer group is too long");
+        } else {
+            permissions.checkRole(Action.WRITE);
+        }
+        broker.clients().join(key(group, isProducer), channel, permissions, member);
+    }
+
+    public void leave(ClientChannel channel, String group, boolean asProducer) {
+        broker.clients().leave(key(group, asProducer), channel);
+    }
+
+    /// Returns the group's consumers at all reachable nodes.
+    public CompletableFuture<List<GroupMember>> consumers(String group) {
+        permissions.checkGroup(KafkaAcl.DESCRIBE, group);
+        return broker.clients().members(key(group, false));
+    }
+
+    public CompletableFuture<List<GroupMember>> producers(String group) {
+        RocketMqNames.checkGroup(group);
+        return broker.clients().members(key(group, true));
+    }
+
+    /// Sends a [request][ClientChannel#request] to a consumer at any node. The caller authorizes what the request does.
+    public CompletableFuture<byte[]> requestConsumer(String group, String clientId, byte[] frame) {
+        permissions.checkGroup(KafkaAcl.DESCRIBE, group);
+        return broker.clients()
+                .request(new ClientRpcs.ClientRequest(key(group, false), clientId, frame));
+    }
+
+    /// Like [#requestConsumer], for a producer.
+    public CompletableFuture<byte[]> requestProducer(String group, String clientId, byte[] frame) {
+        permissions.checkRole(Action.WRITE);
+        return broker.clients()
+                .request(new ClientRpcs.ClientRequest(key(group, true), clientId, frame));
+    }
+}

@@ -1,0 +1,323 @@
+package io.mainstay.rocketmq.broker;
+
+import io.mainstay.common.HealthChecks;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.platform.Clock;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.ClientChannel;
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.rocketmq.broker.ClientRpcs.ClientRequest;
+import io.mainstay.rocketmq.broker.ClientRpcs.Sighting;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Tracks the groups of this node's clients, and combines them with those of the other nodes. Membership is not replicated: heartbeats rebuild it. Thread-safe.
+public final class ClientRegistry {
+    private static final long MEMBER_TIMEOUT_MS = 120_000;
+
+    /// Bounds the effect of a lost notification.
+    private static final long VIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_CLIENT_BYTES = 4 << 20;
+
+    private final PeerRpc rpc;
+    private final Clock clock;
+
+    // All other fields are guarded by this object.
+    private final Map<GroupKey, Group> groups = new HashMap<>();
+    private final Map<ClientChannel, Client> clients = new HashMap<>();
+
+    /// The groups whose members are notified at the next tick; true if the other nodes are too.
+    private final Map<GroupKey, Boolean> changed = new HashMap<>();
+
+    private long bytes;
+
+    record Registration(
+            ClientChannel channel,
+            BrokerPermissions permissions,
+            GroupMember member,
+            long heartbeatNanos) {}
+
+    private static final class Group {
+        final Map<ClientChannel, Registration> members = new LinkedHashMap<>();
+        @Nullable CompletableFuture<GroupView> view;
+        long viewNanos;
+    }
+
+    private static final class Client {
+        final Set<GroupKey> groups = new HashSet<>();
+        long bytes;
+    }
+
+    ClientRegistry(PeerRpc rpc, Clock clock) {
+        this.rpc = rpc;
+        this.clock = clock;
+        rpc.serve(ClientRpcs.MEMBERS, (_, key, done) -> done.accept(sightings(key)));
+        rpc.serve(
+                ClientRpcs.MEMBERS_CHANGED,
+                (_, key, done) -> {
+                    onChanged(key, false);
+                    done.accept(true);
+                });
+        rpc.serve(
+                ClientRpcs.CLIENT_REQUEST,
+                (_, request, done) ->
+                        requestLocal(request).exceptionally(_ -> new byte[0]).thenAccept(done));
+    }
+
+    /// Estimates the heap of a membership, with its parsed filters.
+    private static long bytesOf(GroupMember member) {
+        return 1_024
+                + member.subscriptions().stream()
+                        .mapToLong(
+                                each ->
+                                        256
+                                                + each.topic().length()
+                                                + 16L * each.expression().length())
+                        .sum();
+    }
+
+    synchronized void join(
+            GroupKey key,
+            ClientChannel channel,
+            BrokerPermissions permissions,
+            GroupMember member) {
+        GroupMember.checkClientId(member.clientId());
+        GroupMember previous = memberOf(key, channel);
+        long growth = bytesOf(member) - (previous == null ? 0 : bytesOf(previous));
+        Client client = Objects.requireNonNullElseGet(clients.get(channel), Client::new);
+        if (bytes + growth > MAX_BYTES || client.bytes + growth > MAX_CLIENT_BYTES) {
+            throw BrokerException.denied(
+                    "Groups and subscriptions may use %d bytes for each connection, and %d on this node"
+                            .formatted(MAX_CLIENT_BYTES, MAX_BYTES));
+        }
+        bytes += growth;
+        client.bytes += growth;
+        client.groups.add(key);
+        clients.put(channel, client);
+        groups.computeIfAbsent(key, _ -> new Group())
+                .members
+                .put(channel, new Registration(channel, permissions, member, clock.nanoTime()));
+        if (!member.equals(previous)) {
+            onChanged(key, true);
+        }
+    }
+
+    synchronized @Nullable GroupMember memberOf(GroupKey key, ClientChannel channel) {
+        return groups.get(key) instanceof Group group
+                        && group.members.get(channel) instanceof Registration found
+                ? found.member
+                : null;
+    }
+
+    /// Removes a client from all groups.
+    public synchronized void leave(ClientChannel channel) {
+        if (clients.get(channel) instanceof Client client) {
+            List.copyOf(client.groups).forEach(key -> leave(key, channel));
+        }
+    }
+
+    synchronized void leave(GroupKey key, ClientChannel channel) {
+        if (groups.get(key) instanceof Group group
+                && clients.get(channel) instanceof Client client
+                && group.members.remove(channel) instanceof Registration left) {
+            bytes -= bytesOf(left.member);
+            client.bytes -= bytesOf(left.member);
+            client.groups.remove(key);
+            if (client.groups.isEmpty()) {
+                clients.remove(channel);
+            }
+            if (group.members.isEmpty()) {
+                groups.remove(key);
+            }
+            onChanged(key, true);
+        }
+    }
+
+    /// Makes the group's members rebalance.
+    synchronized void onChanged(GroupKey key, boolean isLocal) {
+        if (groups.get(key) instanceof Group group) {
+            group.view = null;
+        }
+        if (!key.ofProducers()) {
+            changed.merge(key, isLocal, Boolean::logicalOr);
+        }
+    }
+
+    void notifyChanges() {
+        Map<GroupKey, Boolean> due;
+        synchronized (this) {
+            due = Map.copyOf(changed);
+            changed.clear();
+        }
+        due.forEach(
+                (key, isLocal) -> {
+                    if (isLocal) {
+                        rpc.transport()
+                                .others()
+                                .forEach(
+                                        node ->
+                                                rpc.call(
+                                                        node,
+                                                        ClientRpcs.MEMBERS_CHANGED,
+                                                        key,
+                                                        _ -> {}));
+                    }
+                    local(key).forEach(each -> each.channel.onMembersChanged(key.name()));
+                });
+    }
+
+    synchronized void expireMembers() {
+        for (GroupKey key : List.copyOf(groups.keySet())) {
+            local(key).stream()
+                    .filter(each -> ageMs(each) > MEMBER_TIMEOUT_MS)
+                    .forEach(each -> leave(key, each.channel));
+        }
+    }
+
+    private long ageMs(Registration registration) {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - registration.heartbeatNanos);
+    }
+
+    synchronized List<Registration> local(GroupKey key) {
+        return groups.get(key) instanceof Group group
+                ? List.copyOf(group.members.values())
+                : List.of();
+    }
+
+    /// Returns the consumers at this node, by the [subject][HealthChecks#subject] of their group.
+    public synchronized Map<String, List<GroupMember>> localConsumers() {
+        Map<String, List<GroupMember>> byGroup = new HashMap<>();
+        groups.keySet().stream()
+                .filter(key -> !key.ofProducers())
+                .forEach(
+                        key ->
+                                byGroup.put(
+                                        HealthChecks.subject(key.namespace(), key.name()),
+                                        local(key).stream().map(Registration::member).toList()));
+        return byGroup;
+    }
+
+    private List<Sighting> sightings(GroupKey key) {
+        return local(key).stream().map(each -> new Sighting(each.member, ageMs(each))).toList();
+    }
+
+    /// Returns the members at all reachable nodes, from a cache that their changes invalidate.
+    CompletableFuture<GroupView> view(GroupKey key) {
+        CompletableFuture<GroupView> view = new CompletableFuture<>();
+        synchronized (this) {
+            if (groups.get(key) instanceof Group group) {
+                if (group.view != null && clock.nanoTime() - group.viewNanos < VIEW_NANOS) {
+                    return group.view;
+                }
+                group.view = view;
+                group.viewNanos = clock.nanoTime();
+            }
+        }
+        var _ =
+                members(key)
+                        .thenApply(members -> view.complete(new GroupView(key.name(), members)))
+                        .exceptionally(view::completeExceptionally);
+        return view;
+    }
+
+    /// Returns the members at all reachable nodes by client id, each as of its latest heartbeat.
+    CompletableFuture<List<GroupMember>> members(GroupKey key) {
+        return gather(key)
+                .thenApply(
+                        byNode -> {
+                            Map<String, Sighting> latest = new TreeMap<>();
+                            // Read directly, because an RPC's response has a size limit.
+                            Stream.concat(
+                                            sightings(key).stream(),
+                                            byNode.values().stream().flatMap(List::stream))
+                                    .forEach(
+                                            each ->
+                                                    latest.merge(
+                                                            each.member().clientId(),
+                                                            each,
+                                                            (a, b) ->
+                                                                    a.ageMs() <= b.ageMs()
+                                                                            ? a
+                                                                            : b));
+                            return latest.values().stream().map(Sighting::member).toList();
+                        });
+    }
+
+    private CompletableFuture<Map<Integer, List<Sighting>>> gather(GroupKey key) {
+        CompletableFuture<Map<Integer, List<Sighting>>> byNode = new CompletableFuture<>();
+        rpc.callAll(ClientRpcs.MEMBERS, key, responses -> byNode.complete(responses.byNode()));
+        return byNode;
+    }
+
+    /// Sends a request to a member, through the node that it is connected to.
+    CompletableFuture<byte[]> request(ClientRequest request) {
+        if (channelOf(request).isPresent()) {
+            return requestLocal(request);
+        }
+        return gather(request.group())
+                .thenCompose(
+                        byNode -> {
+                            int node =
+                                    byNode.entrySet().stream()
+                                            .filter(
+                                                    entry ->
+                                                            entry.getValue().stream()
+                                                                    .anyMatch(
+                                                                            each ->
+                                                                                    each.member()
+                                                                                            .clientId()
+                                                                                            .equals(
+                                                                                                    request
+                                                                                                            .clientId())))
+                                            .findFirst()
+                                            .orElseThrow(() -> notConnected(request))
+                                            .getKey();
+                            CompletableFuture<Optional<byte[]>> response =
+                                    new CompletableFuture<>();
+                            rpc.call(node, ClientRpcs.CLIENT_REQUEST, request, response::complete);
+                            return response.thenApply(
+                                    frame ->
+                                            frame.filter(received -> received.length > 0)
+                                                    .orElseThrow(
+                                                            () ->
+                                                                    new BrokerException(
+                                                                            BrokerException.Reason
+                                                                                    .UNKNOWN,
+                                                                            "The client at another node did not respond, or the message exceeds 1 MiB")));
+                        });
+    }
+
+    private Optional<ClientChannel> channelOf(ClientRequest request) {
+        return local(request.group()).stream()
+                .filter(each -> each.member.clientId().equals(request.clientId()))
+                .max(Comparator.comparingLong(Registration::heartbeatNanos))
+                .map(Registration::channel);
+    }
+
+    private CompletableFuture<byte[]> requestLocal(ClientRequest request) {
+        return channelOf(request)
+                .map(channel -> channel.request(request.frame()))
+                .orElseGet(() -> CompletableFuture.failedFuture(notConnected(request)));
+    }
+
+    private static BrokerException notConnected(ClientRequest request) {
+        return BrokerException.unavailable(
+                "Client '%.255s' is not connected".formatted(request.clientId()));
+    }
+}

@@ -1,0 +1,176 @@
+package io.mainstay.rocketmq.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.rocketmq.api.GroupMember.Subscription;
+import io.mainstay.rocketmq.api.Message;
+import io.mainstay.rocketmq.api.MessageFilter;
+import io.mainstay.rocketmq.api.PullResult;
+import io.mainstay.rocketmq.api.RocketMqNames;
+import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.GroupOffsetStore.Position;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/// The members of a consumer group, divided into *cohorts* with equal subscriptions. Immutable.
+///
+/// Clients divide a topic's queues among the member ids that they get, without asking who subscribes to it. Each therefore gets only the ids of its cohort, and every cohort reads all queues of its topics. Where cohorts share a topic, a message belongs to the first one whose filter matches. The others skip it only after that cohort has committed it.
+final class GroupView {
+    private final String retryTopic;
+    private final List<GroupMember> members;
+
+    /// The cohorts that share the group's offsets, in their order of precedence.
+    private final List<Cohort> cohorts;
+
+    /// @param filters by topic; empty if the group has no other cohort
+    private record Cohort(List<Subscription> subscriptions, Map<String, MessageFilter> filters) {}
+
+    GroupView(String group, List<GroupMember> all) {
+        retryTopic = RocketMqNames.RETRY_PREFIX + group;
+        members = all.stream().filter(member -> member.kind() != GroupMember.Kind.POP).toList();
+        List<List<Subscription>> distinct =
+                members.stream()
+                        .filter(member -> !member.isBroadcast())
+                        .map(GroupMember::subscriptions)
+                        .distinct()
+                        .sorted(Comparator.comparing(GroupView::textOf))
+                        .toList();
+        cohorts =
+                distinct.stream()
+                        .map(
+                                each ->
+                                        new Cohort(
+                                                each,
+                                                distinct.size() == 1 ? Map.of() : parse(each)))
+                        .toList();
+    }
+
+    private static Map<String, MessageFilter> parse(List<Subscription> subscriptions) {
+        Map<String, MessageFilter> filters = new HashMap<>();
+        subscriptions.forEach(each -> filters.put(each.topic(), each.parse()));
+        return filters;
+    }
+
+    private static String textOf(List<Subscription> subscriptions) {
+        return subscriptions.stream()
+                .map(each -> each.topic() + ' ' + each.type() + ' ' + each.expression())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /// Returns the ids among which a member divides the queues; all ids for other clients.
+    List<String> peersOf(@Nullable GroupMember self) {
+        return members.stream()
+                .filter(
+                        member ->
+                                self == null
+                                        || member.clientId().equals(self.clientId())
+                                        || (member.isBroadcast() == self.isBroadcast()
+                                                && member.subscriptions()
+                                                        .equals(self.subscriptions())))
+                .map(GroupMember::clientId)
+                .toList();
+    }
+
+    /// Returns the reader whose position a member uses in a topic. It is stored, so it must not change between releases.
+    int readerOf(@Nullable GroupMember member, String topic) {
+        return member == null || member.isBroadcast()
+                ? GroupOffsetStore.NO_READER
+                : readerOf(member.subscriptions(), topic);
+    }
+
+    private int readerOf(List<Subscription> subscriptions, String topic) {
+        for (Subscription each : subscriptions) {
+            if (each.topic().equals(topic)) {
+                CRC32 hash = new CRC32();
+                hash.update(
+                        textOf(topic.equals(retryTopic) ? subscriptions : List.of(each))
+                                .getBytes(UTF_8));
+                return (int) hash.getValue() | 1;
+            }
+        }
+        return GroupOffsetStore.NO_READER;
+    }
+
+    private List<Cohort> cohortsOf(String topic) {
+        return cohorts.stream().filter(cohort -> cohort.filters.containsKey(topic)).toList();
+    }
+
+    boolean isShared(String topic) {
+        return cohorts.size() > 1 && cohortsOf(topic).size() > 1;
+    }
+
+    /// Returns the readers of a shared topic, and none for other topics.
+    List<Integer> activeReaders(String topic) {
+        return isShared(topic)
+                ? cohortsOf(topic).stream()
+                        .map(cohort -> readerOf(cohort.subscriptions, topic))
+                        .distinct()
+                        .toList()
+                : List.of();
+    }
+
+    /// Removes the messages that other cohorts have consumed, and ends the result before the first one that they still have to consume.
+    ///
+    /// @param holdsLock whether the member has locked the queue, so that the others cannot read it
+    PullResult shareOf(GroupMember member, boolean holdsLock, PullResult read, Position position) {
+        List<StoredMessage> own = new ArrayList<>();
+        long next = read.nextOffset();
+        for (StoredMessage stored : read.messages()) {
+            List<Cohort> candidates = candidates(stored);
+            if (candidates.stream()
+                    .anyMatch(
+                            cohort ->
+                                    !cohort.subscriptions.equals(member.subscriptions())
+                                            && position.of(
+                                                            readerOf(
+                                                                    cohort.subscriptions,
+                                                                    stored.topic()))
+                                                    > stored.offset())) {
+                continue;
+            }
+            if (!holdsLock
+                    && !candidates.isEmpty()
+                    && !candidates.getFirst().subscriptions.equals(member.subscriptions())) {
+                next = stored.offset();
+                break;
+            }
+            own.add(stored);
+        }
+        return new PullResult(
+                own.isEmpty() ? PullResult.Status.NO_MATCH : PullResult.Status.FOUND,
+                own,
+                next,
+                read.minOffset(),
+                read.maxOffset());
+    }
+
+    /// A retry is for the cohorts that subscribe to the original message, or for any if none does.
+    private List<Cohort> candidates(StoredMessage stored) {
+        boolean isRetry = stored.topic().equals(retryTopic);
+        String topic =
+                isRetry
+                        ? stored.message()
+                                .properties()
+                                .getOrDefault(Message.RETRY_TOPIC, retryTopic)
+                        : stored.topic();
+        List<Cohort> readers = cohortsOf(stored.topic());
+        List<Cohort> matching =
+                readers.stream()
+                        .filter(
+                                cohort ->
+                                        cohort.filters.get(topic) instanceof MessageFilter filter
+                                                && filter.matches(stored.message()::property))
+                        .toList();
+        return matching.isEmpty() && isRetry ? readers : matching;
+    }
+}

@@ -1,0 +1,131 @@
+package io.mainstay.rocketmq.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.platform.Clock;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.GroupOffsetStore.Commit;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Coalesces the commits that consumers send for single queues. A group has one write in flight, so its commits keep their order. Thread-safe.
+final class OffsetCommitter {
+    private static final Logger LOG = LoggerFactory.getLogger(OffsetCommitter.class);
+
+    /// Keeps a write within one RPC and one batch of the coordinator.
+    private static final int MAX_COMMITS = 1_000;
+
+    private static final int MAX_PENDING = 100_000;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Function<String, GroupOffsetStore> stores;
+    private final Executor executor;
+    private final Clock clock;
+
+    // The following fields are guarded by this object.
+    private final Map<GroupKey, Group> groups = new HashMap<>();
+    private int pending;
+    private long nextLogNanos;
+
+    private record Slot(long partition, int reader) {}
+
+    private static final class Group {
+        final Map<Slot, Commit> waiting = new LinkedHashMap<>();
+
+        /// The result of the write that will take `waiting`; `null` until one is requested.
+        @Nullable CompletableFuture<String> next;
+
+        CompletableFuture<String> latest = completedFuture("");
+    }
+
+    OffsetCommitter(Function<String, GroupOffsetStore> stores, Executor executor, Clock clock) {
+        this.stores = stores;
+        this.executor = executor;
+        this.clock = clock;
+        nextLogNanos = clock.nanoTime();
+    }
+
+    /// Adds a commit to the group's next write.
+    synchronized void add(GroupKey key, Commit commit) {
+        if (pending >= MAX_PENDING) {
+            throw BrokerException.unavailable(
+                    "More than " + MAX_PENDING + " offsets are waiting to be committed");
+        }
+        Map<Slot, Commit> waiting = groups.computeIfAbsent(key, _ -> new Group()).waiting;
+        Slot slot = new Slot(commit.partition(), commit.reader());
+        if (waiting.remove(slot) == null) {
+            pending++;
+        }
+        waiting.put(slot, commit);
+    }
+
+    /// Adds a commit, and returns the result of its write.
+    synchronized CompletableFuture<String> commit(GroupKey key, Commit commit) {
+        add(key, commit);
+        return flush(key);
+    }
+
+    /// Completes when the group's earlier commits have ended, with an error message or the empty string.
+    synchronized CompletableFuture<String> flush(GroupKey key) {
+        Group group = groups.get(key);
+        if (group == null) {
+            return completedFuture("");
+        }
+        if (group.next == null && !group.waiting.isEmpty()) {
+            group.next = group.latest.thenComposeAsync(_ -> write(key, take(group)), executor);
+            group.latest = group.next;
+        }
+        return group.latest;
+    }
+
+    synchronized void flushAll() {
+        groups.keySet().removeIf(key -> flush(key).isDone());
+    }
+
+    private synchronized List<Commit> take(Group group) {
+        List<Commit> commits = List.copyOf(group.waiting.values());
+        pending -= commits.size();
+        group.waiting.clear();
+        group.next = null;
+        return commits;
+    }
+
+    private CompletableFuture<String> write(GroupKey key, List<Commit> commits) {
+        int count = Math.min(commits.size(), MAX_COMMITS);
+        return stores.apply(key.namespace())
+                .commit(key.name(), commits.subList(0, count))
+                .thenCompose(
+                        error -> {
+                            if (!error.isEmpty()) {
+                                onFailure(key, error);
+                            }
+                            return error.isEmpty() && count < commits.size()
+                                    ? write(key, commits.subList(count, commits.size()))
+                                    : completedFuture(error);
+                        });
+    }
+
+    /// Clients commit one way, so only the log can show a failure.
+    private synchronized void onFailure(GroupKey key, String error) {
+        if (clock.nanoTime() - nextLogNanos >= 0) {
+            nextLogNanos = clock.nanoTime() + LOG_INTERVAL_NANOS;
+            LOG.warn(
+                    "Failed to commit offsets of RocketMQ group '{}' in namespace '{}': {}",
+                    key.name(),
+                    key.namespace(),
+                    error);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// Plugs the RocketMQ broker into a node.
+@NullMarked
+package io.mainstay.rocketmq.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,86 @@
+package io.mainstay.head.rocketmq;
+
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.AdvertisedAddress;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.rocketmq.client.ClientRoutes;
+import io.mainstay.head.rocketmq.remoting.RemotingRoutes;
+import io.mainstay.head.rocketmq.remoting.RemotingServer;
+import io.mainstay.head.rocketmq.remoting.RouteTable;
+import io.mainstay.rocketmq.broker.Broker;
+
+import java.io.IOException;
+import java.util.List;
+
+/// Adds the listeners of RocketMQ's remoting protocol to a node.
+public final class RocketMqHeadFactory implements HeadFactory {
+    private static final Setting ADVERTISED_HOST =
+            Setting.of(
+                    Setting.Type.TEXT,
+                    "rocketmq.advertised-host",
+                    "",
+                    "Host, or host:port, at which RocketMQ clients reach this node's broker port. Empty: the address that a client connected to.");
+    private static final Setting MAX_CONNECTIONS =
+            Setting.number(
+                    "rocketmq.max-connections",
+                    "10000",
+                    "connections",
+                    1,
+                    1_000_000,
+                    "Maximum number of connections to RocketMQ's name server and broker ports.");
+
+    @Override
+    public List<HeadPort> ports() {
+        return List.of(RemotingServer.NAME_SERVER, RemotingServer.BROKER);
+    }
+
+    /// Neither port is useful without the other.
+    @Override
+    public boolean isEnabled(SettingValues values) {
+        return ports().stream().allMatch(port -> port.isEnabled(values));
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return List.of(ADVERTISED_HOST, MAX_CONNECTIONS);
+    }
+
+    @Override
+    public List<SettingViolation> check(SettingValues values) {
+        String advertised = values.text(ADVERTISED_HOST.key());
+        return advertised.isEmpty() || AdvertisedAddress.parse(advertised) != null
+                ? List.of()
+                : List.of(
+                        new SettingViolation(
+                                ADVERTISED_HOST.key(),
+                                "%s is '%s', allowed: a host or host:port"
+                                        .formatted(ADVERTISED_HOST.key(), advertised)));
+    }
+
+    @Override
+    public boolean toleratesPortConflict() {
+        return true;
+    }
+
+    @Override
+    public boolean isOptInAfterUpgrade() {
+        return true;
+    }
+
+    @Override
+    public Head start(HeadContext context) throws IOException {
+        SettingValues values = context.settings();
+        Broker broker = context.services().get(Broker.class);
+        RouteTable routeTable =
+                new RouteTable(broker, AdvertisedAddress.parse(values.text(ADVERTISED_HOST.key())));
+        RemotingRoutes routes = new RemotingRoutes();
+        ClientRoutes.addTo(routes, broker, routeTable, context.platform().clock());
+        return new RemotingServer(
+                context, routes, routeTable, values.intValue(MAX_CONNECTIONS.key()));
+    }
+}

@@ -1,0 +1,117 @@
+package io.mainstay.head.rocketmq.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.head.rocketmq.remoting.RemotingCall;
+import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.head.rocketmq.wire.ResponseCode;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicView;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Handles the requests for the offsets of a queue, and of a group in it.
+final class OffsetHandler {
+    /// RocketMQ starts a new group at 0 while the queue's first message is in its page cache. Applications rely on that for new topics and new queues.
+    private static final long MAX_NEW_QUEUE_BYTES = 1L << 30;
+
+    private OffsetHandler() {}
+
+    private static CompletableFuture<TopicView> topic(RemotingCall call, byte operation) {
+        return call.session().topic(operation, call.request().text("topic"));
+    }
+
+    private static int queue(RemotingCall call) {
+        return call.request().integer("queueId");
+    }
+
+    private static RemotingCommand responseOf(long offset) {
+        return RemotingCommand.success(Map.of("offset", Long.toString(offset)));
+    }
+
+    static CompletableFuture<RemotingCommand> committed(RemotingCall call) {
+        CompletableFuture<TopicView> found = topic(call, KafkaAcl.DESCRIBE);
+        return call.consumer(call.request().text("consumerGroup"))
+                .thenCompose(
+                        consumer ->
+                                found.thenCompose(topic -> consumer.committed(topic, queue(call))))
+                .thenCompose(
+                        offset ->
+                                offset >= 0
+                                        ? completedFuture(responseOf(offset))
+                                        : initialOffset(call));
+    }
+
+    private static CompletableFuture<RemotingCommand> initialOffset(RemotingCall call) {
+        boolean acceptsZero =
+                Boolean.parseBoolean(call.request().text("setZeroIfNotFound", "true"));
+        return range(call)
+                .thenApply(
+                        range ->
+                                acceptsZero
+                                                && range.start() == 0
+                                                && range.bytes() < MAX_NEW_QUEUE_BYTES
+                                        ? responseOf(0)
+                                        : RemotingCommand.error(
+                                                ResponseCode.QUERY_NOT_FOUND,
+                                                "The group has no offset in this queue"));
+    }
+
+    static CompletableFuture<RemotingCommand> commit(RemotingCall call) {
+        String group = call.request().text("consumerGroup");
+        long offset = call.request().number("commitOffset");
+        ConsumerState state = ConsumerState.of(call, group);
+        CompletableFuture<TopicView> found = topic(call, KafkaAcl.READ);
+        return call.consumer(group)
+                .thenCompose(
+                        consumer ->
+                                found.thenCompose(
+                                        topic -> {
+                                            long partition = topic.partitionId(queue(call));
+                                            return state.skipsCommit(partition, offset)
+                                                            && call.request().isOneWay()
+                                                    ? CompletableFuture.allOf()
+                                                    : consumer.commit(topic, queue(call), offset)
+                                                            .thenRun(
+                                                                    () ->
+                                                                            state.onCommitted(
+                                                                                    partition,
+                                                                                    offset));
+                                        }))
+                .thenApply(_ -> RemotingCommand.success());
+    }
+
+    private static CompletableFuture<PartitionOffsets> range(RemotingCall call) {
+        return topic(call, KafkaAcl.DESCRIBE)
+                .thenCompose(topic -> call.session().range(topic, queue(call)));
+    }
+
+    static CompletableFuture<RemotingCommand> minOffset(RemotingCall call) {
+        return range(call).thenApply(range -> responseOf(range.start()));
+    }
+
+    static CompletableFuture<RemotingCommand> maxOffset(RemotingCall call) {
+        return range(call).thenApply(range -> responseOf(range.stableEnd()));
+    }
+
+    /// The upper boundary is the last message at or before the time.
+    static CompletableFuture<RemotingCommand> offsetForTime(RemotingCall call) {
+        int upper = call.request().text("boundaryType", "").equalsIgnoreCase("upper") ? 1 : 0;
+        long timeMs = Math.min(call.request().number("timestamp"), Long.MAX_VALUE - 1) + upper;
+        return call.connection()
+                .reads()
+                .run(
+                        () ->
+                                topic(call, KafkaAcl.DESCRIBE)
+                                        .thenCompose(
+                                                topic ->
+                                                        call.session()
+                                                                .offsetForTime(
+                                                                        topic,
+                                                                        queue(call),
+                                                                        timeMs)))
+                .thenApply(offset -> responseOf(Math.max(0, offset - upper)));
+    }
+}

@@ -1,0 +1,138 @@
+package io.mainstay.head.rocketmq.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.mainstay.head.base.traffic.FlowKind;
+import io.mainstay.head.rocketmq.remoting.RemotingCall;
+import io.mainstay.head.rocketmq.remoting.RemotingConnection;
+import io.mainstay.head.rocketmq.wire.MessageCodec;
+import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.head.rocketmq.wire.ResponseCode;
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.rocketmq.api.MessageFilter;
+import io.mainstay.rocketmq.api.PullRequest;
+import io.mainstay.rocketmq.api.PullResult;
+import io.mainstay.rocketmq.broker.QueueConsumer;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+/// Handles the pulls of push, pull and lite-pull consumers.
+final class PullHandler {
+    private static final int HAS_COMMIT = 1;
+    private static final int MAY_WAIT = 2;
+    private static final int HAS_SUBSCRIPTION = 4;
+
+    private PullHandler() {}
+
+    static CompletableFuture<RemotingCommand> pull(RemotingCall call) {
+        RemotingCommand request = call.request();
+        String group = request.text("consumerGroup");
+        CompletableFuture<TopicView> found =
+                call.session().topic(KafkaAcl.READ, request.text("topic"));
+        ConsumerState state = ConsumerState.of(call, group);
+        MessageFilter filter = filterOf(request, state);
+        if (filter == null) {
+            return completedFuture(
+                    RemotingCommand.error(
+                            ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                            "The consumer's filter arrives with its next heartbeat"));
+        }
+        return call.consumer(group)
+                .thenCompose(
+                        consumer ->
+                                found.thenCompose(
+                                        topic -> pull(call, consumer, state, topic, filter)));
+    }
+
+    /// A push consumer sends its filter only in heartbeats. Clients check tags again, so they can do without a tag filter. Returns `null` if another filter is not known.
+    private static @Nullable MessageFilter filterOf(RemotingCommand request, ConsumerState state) {
+        String topic = request.text("topic");
+        String type = request.text("expressionType", MessageFilter.TAG);
+        if ((request.integer("sysFlag") & HAS_SUBSCRIPTION) != 0) {
+            return new GroupMember.Subscription(topic, type, request.text("subscription", "*"))
+                    .parse();
+        }
+        ConsumerState.Filter known = state.filters.get(topic);
+        if (known != null && known.version() >= request.number("subVersion", 0)) {
+            return known.filter();
+        }
+        return type.equals(MessageFilter.TAG) ? MessageFilter.ALL : null;
+    }
+
+    private static CompletableFuture<RemotingCommand> pull(
+            RemotingCall call,
+            QueueConsumer consumer,
+            ConsumerState state,
+            TopicView topic,
+            MessageFilter filter) {
+        RemotingCommand request = call.request();
+        RemotingConnection connection = call.connection();
+        int flags = request.integer("sysFlag");
+        int queue = request.integer("queueId");
+        long offset = request.number("queueOffset");
+        long commit = (flags & HAS_COMMIT) == 0 ? -1 : request.number("commitOffset");
+        if (commit >= 0 && !state.skipsCommit(topic.partitionId(queue), commit)) {
+            consumer.commitLater(topic, queue, commit);
+        }
+        PullRequest pull =
+                new PullRequest(
+                        topic,
+                        queue,
+                        offset,
+                        request.integer("maxMsgNums"),
+                        request.integer("maxMsgBytes", Integer.MAX_VALUE),
+                        filter,
+                        (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis"));
+        return consumer.pull(pull, state.isOrderly, connection.reads(), connection::cancelOnClose)
+                .exceptionallyCompose(
+                        failure ->
+                                failure.getCause() instanceof CancellationException
+                                        ? completedFuture(
+                                                new PullResult(
+                                                        PullResult.Status.NO_NEW_MESSAGE,
+                                                        List.of(),
+                                                        offset,
+                                                        0,
+                                                        offset))
+                                        : CompletableFuture.failedFuture(failure))
+                .thenApply(
+                        result -> {
+                            if (!result.messages().isEmpty()) {
+                                connection
+                                        .traffic()
+                                        .flow(FlowKind.TOPIC_READ, topic.name())
+                                        .add(result.messages().size());
+                            }
+                            return responseOf(result, connection.storeHost());
+                        });
+    }
+
+    private static RemotingCommand responseOf(PullResult result, InetSocketAddress storeHost) {
+        int code =
+                switch (result.status()) {
+                    case FOUND -> ResponseCode.SUCCESS;
+                    case NO_NEW_MESSAGE -> ResponseCode.PULL_NOT_FOUND;
+                    case NO_MATCH -> ResponseCode.PULL_RETRY_IMMEDIATELY;
+                    case OUT_OF_RANGE -> ResponseCode.PULL_OFFSET_MOVED;
+                };
+        Map<String, String> fields =
+                Map.of(
+                        "nextBeginOffset",
+                        Long.toString(result.nextOffset()),
+                        "minOffset",
+                        Long.toString(result.minOffset()),
+                        "maxOffset",
+                        Long.toString(result.maxOffset()),
+                        "suggestWhichBrokerId",
+                        "0");
+        return RemotingCommand.of(code, fields, MessageCodec.encode(result.messages(), storeHost));
+    }
+}

@@ -1,0 +1,70 @@
+package io.mainstay.head.rocketmq.remoting;
+
+import io.mainstay.rocketmq.api.ReadThrottle;
+import io.netty.channel.Channel;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/// Limits the requests of one connection that load messages: a few at a time, and none while the client is not reading. Thread-safe; the state is confined to the event loop.
+public final class ConnectionReads implements ReadThrottle {
+    private static final int MAX_IN_FLIGHT = 16;
+
+    private final Channel channel;
+    private final Deque<Supplier<CompletableFuture<?>>> waiting = new ArrayDeque<>();
+    private int inFlight;
+
+    ConnectionReads(Channel channel) {
+        this.channel = channel;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException _) {
+            // The node is stopping, and has closed the connection.
+        }
+    }
+
+    @Override
+    public void admit(Supplier<CompletableFuture<?>> read) {
+        execute(
+                () -> {
+                    waiting.add(read);
+                    startWaiting();
+                });
+    }
+
+    /// Runs a whole request as one read.
+    public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> request) {
+        CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+        CompletableFuture<T> result = admitted.thenCompose(_ -> request.get());
+        admit(
+                () -> {
+                    admitted.complete(true);
+                    return result;
+                });
+        return result;
+    }
+
+    /// Requests still run after the connection has closed, so that they release their memory.
+    void startWaiting() {
+        while (inFlight < MAX_IN_FLIGHT
+                && !waiting.isEmpty()
+                && (channel.isWritable() || !channel.isActive())) {
+            CompletableFuture<?> read = waiting.removeFirst().get();
+            inFlight++;
+            var _ =
+                    read.whenCompleteAsync(
+                            (_, _) -> {
+                                inFlight--;
+                                startWaiting();
+                            },
+                            this);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.mainstay.head.rocketmq.remoting;
+
+import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.rocketmq.broker.BrokerSession;
+import io.mainstay.rocketmq.broker.QueueConsumer;
+
+import java.util.concurrent.CompletableFuture;
+
+/// An authenticated request.
+///
+/// @param session the broker, as the sender may use it
+public record RemotingCall(
+        RemotingCommand request, BrokerSession session, RemotingConnection connection) {
+    /// Authorizes the sender in a consumer group. The results for one connection and group complete in call order, so that a commit is not overtaken by an older one, or by an unlock. Event loop.
+    public CompletableFuture<QueueConsumer> consumer(String group) {
+        return connection.inOrder(group, session.consumer(connection.client(), group));
+    }
+}
