@@ -10,4 +10,7 @@
   </parent>
   <artifactId>mainstay-lua</artifactId>
   <name>Mainstay: Lua</name>
+  <dependencies>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId><scope>test</scope></dependency>
+  </dependencies>
 </project>

@@ -41,6 +41,7 @@ final class DependencyRules {
     private static final Set<String> LAYERS =
             Set.of(
                     "common",
+                    "lua",
                     "platform",
                     "kernel",
                     "head",
@@ -304,6 +305,7 @@ final class DependencyRules {
                                 .or(
                                         resideInAnyPackage(
                                                 root + ".common..",
+                                                root + ".lua..",
                                                 root + ".kernel..",
                                                 root + ".head..",
                                                 root + ".server.node..",

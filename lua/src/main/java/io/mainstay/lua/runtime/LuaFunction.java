@@ -1,0 +1,4 @@
+package io.mainstay.lua.runtime;
+
+/// A function value.
+public sealed interface LuaFunction permits LuaClosure, NativeFunction {}
