@@ -72,7 +72,9 @@ public final class LuaCompiler {
 
     private void block() {
         int scope = function.localCount();
+        lexer.enterNested();
         statements();
+        lexer.leaveNested();
         function.closeScope(scope);
     }
 

@@ -82,6 +82,7 @@ final class LuaExpressionCompiler {
 
     /// Compiles a name or a parenthesized expression, with the indexes and calls after it.
     Operand suffixed() {
+        lexer.enterNested();
         Operand value = primary();
         while (true) {
             switch (lexer.kind()) {
@@ -90,6 +91,7 @@ final class LuaExpressionCompiler {
                 case ":" -> value = call(member(LuaOpcode.GET_METHOD, value));
                 case "(", "{", LuaLexer.STRING -> value = call(value);
                 default -> {
+                    lexer.leaveNested();
                     return value;
                 }
             }
@@ -131,7 +133,6 @@ final class LuaExpressionCompiler {
     }
 
     private Operand call(Operand callee) {
-        lexer.enterNested();
         int line = lexer.line();
         LuaInstruction call;
         if (lexer.isAt("(")) {
@@ -155,7 +156,6 @@ final class LuaExpressionCompiler {
         }
         call.b = 1;
         call.line = line;
-        lexer.leaveNested();
         return new Operand(call.reading(callee.source()));
     }
 

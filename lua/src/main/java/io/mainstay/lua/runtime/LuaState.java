@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class LuaState {
 
     /// Bounds the calls that use the JVM's stack: `pcall`, metamethods, callbacks and coroutines.
-    private static final int MAX_NESTED_CALLS = 64;
+    private static final int MAX_NESTED_CALLS = 50;
 
     private final LuaTable globals;
     private final LuaTable stringMetatable;

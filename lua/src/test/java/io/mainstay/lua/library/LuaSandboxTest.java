@@ -104,6 +104,7 @@ class LuaSandboxTest {
                     select(2, pcall(string.find, 'a', ('a?'):rep(2000))),
                     select(2, loadstring(('f{'):rep(300))),
                     select(2, loadstring(('a['):rep(300))),
+                    select(2, loadstring(('repeat '):rep(300))),
                     select(2, loadstring(('if x then '):rep(300))),
                     select(2, loadstring(('x = function() '):rep(300))),
                     (select(2, pcall(pcall, type, 1)) or 'nested calls')}, ' ')
@@ -112,7 +113,7 @@ class LuaSandboxTest {
                   if n == 0 then return deepest() end
                   return (('x'):gsub('x', setmetatable({}, {__index = function() return nest(n - 1) end})))
                 end
-                return nest(62)
+                return nest(48)
                 """;
         for (int i = 0; i < 30; i++) {
             FutureTask<Object> task = new FutureTask<>(() -> run(script));

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.api;
 
 import io.mainstay.keyspace.rules.CommandTable;
 import io.mainstay.keyspace.rules.family.DataCommands;
+import io.mainstay.keyspace.rules.script.ScriptCommands;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public final class RedisCommands {
 
     static {
         DataCommands.register(TABLE);
+        ScriptCommands.addTo(TABLE);
     }
 
     private RedisCommands() {}

@@ -123,7 +123,7 @@ public final class Execution extends KeyspaceEditor {
         budget().chargeReads(args.length);
         budget().chargeCopy(argumentBytes);
         boolean isWrite = spec.has(CommandFlag.WRITE);
-        if (isReadOnly && (isWrite || spec.has(CommandFlag.PUBSUB))) {
+        if (!isPermitted(spec)) {
             return new Reply.Failure(
                     "NOPERM this user has no permissions to run the '" + spec.name() + "' command");
         }
@@ -222,6 +222,15 @@ public final class Execution extends KeyspaceEditor {
 
     public boolean isOverMemoryLimit() {
         return usedBytes() > maxBytes;
+    }
+
+    /// Lets the rest of the request write at the memory limit, as it may after its first write.
+    public void admitWrites() {
+        hasWritten = true;
+    }
+
+    public boolean isPermitted(CommandSpec spec) {
+        return !isReadOnly || !(spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.PUBSUB));
     }
 
     public boolean isResp3() {

@@ -1,0 +1,150 @@
+package io.mainstay.keyspace.rules.script;
+
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.CommandFlag;
+import io.mainstay.keyspace.api.CommandSpec;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.rules.Arguments;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.rules.ExecutionAbortedException;
+import io.mainstay.lua.library.LuaSandbox;
+import io.mainstay.lua.runtime.LuaException;
+import io.mainstay.lua.runtime.LuaLimitException;
+import io.mainstay.lua.runtime.LuaState;
+import io.mainstay.lua.runtime.LuaTable;
+import io.mainstay.lua.runtime.LuaValues;
+
+import java.util.List;
+import java.util.Objects;
+
+/// One run of a script. A Lua error keeps the script's earlier writes, as in Redis. Exceeding a
+/// limit undoes the whole request.
+final class ScriptRun {
+
+    private static final int MAX_MEMORY_MIB = 64;
+    private static final LuaSandbox SANDBOX = new LuaSandbox(RedisLuaLibrary::addTo);
+
+    private final Execution execution;
+    private final CompiledScript script;
+    private final boolean isReadOnlyCommand;
+    private final LuaState lua;
+
+    /// The interpreter's steps that have been charged to the request's budget.
+    private long chargedSteps;
+
+    ScriptRun(Execution execution, CompiledScript script, boolean isReadOnlyCommand) {
+        this.execution = execution;
+        this.script = script;
+        this.isReadOnlyCommand = isReadOnlyCommand;
+        lua =
+                SANDBOX.open(
+                        execution.budget().remaining(),
+                        MAX_MEMORY_MIB << 20,
+                        execution.nextRandom());
+        lua.attach(this);
+    }
+
+    Execution execution() {
+        return execution;
+    }
+
+    Reply run(Arguments args, int keyCount) {
+        if (script.hasShebang() && !script.declaresNoWrites()) {
+            if (isReadOnlyCommand) {
+                return new Reply.Failure(
+                        "ERR Can not execute a script with write flag using *_ro command.");
+            }
+            if (script.allowsOutOfMemory()) {
+                execution.admitWrites();
+            } else if (execution.isOverMemoryLimit()) {
+                return new Reply.Failure(Execution.OUT_OF_MEMORY);
+            }
+        }
+        int database = execution.database();
+        boolean isResp3 = execution.isResp3();
+        execution.setResp3(false);
+        try {
+            lua.setGlobal("KEYS", strings(args.range(3, 3 + keyCount)));
+            lua.setGlobal("ARGV", strings(args.from(3 + keyCount)));
+            Reply reply = evaluate();
+            chargeSteps();
+            return reply;
+        } catch (LuaLimitException e) {
+            // Throws if it was the steps that ran out.
+            chargeSteps();
+            throw new ExecutionAbortedException(
+                    "ERR script exceeded the memory limit of "
+                            + MAX_MEMORY_MIB
+                            + " MiB and had no effect; process fewer elements at a time");
+        } finally {
+            execution.select(database);
+            execution.setResp3(isResp3);
+        }
+    }
+
+    /// Runs a command for the script.
+    Reply call(byte[][] command) {
+        CommandSpec spec = RedisCommands.find(command);
+        if (spec == null) {
+            return rejection(command);
+        }
+        if (spec.has(CommandFlag.NO_SCRIPT)) {
+            return new Reply.Failure("ERR This Redis command is not allowed from script");
+        }
+        if (!spec.isRead() && (isReadOnlyCommand || script.declaresNoWrites())) {
+            return new Reply.Failure("ERR Write commands are not allowed from read-only scripts.");
+        }
+        chargeSteps();
+        long before = execution.budget().remaining();
+        Reply reply = execution.call(spec, command);
+        long steps = before - execution.budget().remaining();
+        chargedSteps += steps;
+        lua.budget().step(steps);
+        return reply;
+    }
+
+    private Reply rejection(byte[][] command) {
+        lua.budget().step(100);
+        Reply.Failure rejection = RedisCommands.rejection(command);
+        return rejection.message().startsWith("ERR wrong number")
+                ? new Reply.Failure("ERR Wrong number of args calling Redis command from script")
+                : rejection;
+    }
+
+    private Reply evaluate() {
+        try {
+            Object result = lua.callForValue(lua.load(script.code()));
+            return new LuaReplyConverter(lua, execution.isResp3()).toReply(result);
+        } catch (LuaException e) {
+            String message =
+                    e.value() instanceof LuaTable table
+                            ? Objects.requireNonNullElse(
+                                    lua.toText(table.get("err")), "ERR unknown error")
+                            : "ERR " + lua.describe(e.value());
+            lua.budget().step(message.length());
+            String position = lua.position(0) == null ? lua.position(1) : lua.position(0);
+            return new Reply.Failure(
+                    LuaValues.beforeZero(message)
+                            + " script: "
+                            + script.sha()
+                            + ", on "
+                            + (position == null ? "=[C]:-1" : "@" + position)
+                            + ".");
+        }
+    }
+
+    private void chargeSteps() {
+        execution.budget().charge(lua.budget().usedSteps() - chargedSteps);
+        chargedSteps = lua.budget().usedSteps();
+    }
+
+    private LuaTable strings(List<byte[]> values) {
+        LuaTable table = lua.newTable();
+        for (byte[] value : values) {
+            lua.budget().allocateString(value.length);
+            lua.append(table, Bytes.latin1(value));
+        }
+        return table;
+    }
+}
