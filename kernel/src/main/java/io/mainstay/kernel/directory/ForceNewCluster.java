@@ -167,10 +167,9 @@ public final class ForceNewCluster {
                         .withNewClusterId(platform);
         newIdentity.write(platform.disk());
         InitialVoters soleVoter = InitialVoters.soleVoter(newIdentity);
-        directory
-                .storageByGroup
-                .values()
-                .forEach(group -> directory.makeSoleVoter(group, soleVoter));
+        for (GroupStorage group : directory.storageByGroup.values()) {
+            directory.makeSoleVoter(group, soleVoter);
+        }
         journal.flush();
         journal.sync();
     }
@@ -214,10 +213,16 @@ public final class ForceNewCluster {
         }
     }
 
-    private void makeSoleVoter(GroupStorage group, InitialVoters soleVoter) {
+    private void makeSoleVoter(GroupStorage group, InitialVoters soleVoter) throws IOException {
         JournalRaftLog log = group.log();
         log.truncateToLatestSnapshot();
         long end = log.endOffset().offset();
+        if (end == 0 && GroupKind.KEYSPACE.has(group.id())) {
+            // Its initial snapshot is missing, or names the old voters.
+            SnapshotStore.deleteAll(platform.disk(), group.id());
+            group.writeInitialSnapshot(SnapshotStore.INITIAL, soleVoter);
+            return;
+        }
         if (end == 0) {
             // This replica has received nothing, so the group is bootstrapped at the next start.
             return;

@@ -38,6 +38,7 @@ import java.util.zip.CRC32C;
 ///     groups, which are left over from before they were moved away
 /// @param dataReplicas the [replica id][#replicaId] of each hosted data group. If empty, the
 ///     directory hosts the groups 1 to `dataGroups` under its directory id
+/// @param hasKeyspace whether the directory has a replica of the keyspace group
 public record NodeIdentity(
         int format,
         int nodeId,
@@ -48,7 +49,8 @@ public record NodeIdentity(
         boolean joined,
         boolean dataFromOthers,
         boolean dataResetPending,
-        SortedMap<Integer, Uuid> dataReplicas) {
+        SortedMap<Integer, Uuid> dataReplicas,
+        boolean hasKeyspace) {
 
     /// Creates the identity of a directory that bootstrapped its cluster.
     public NodeIdentity(
@@ -80,7 +82,8 @@ public record NodeIdentity(
                 joined,
                 false,
                 false,
-                Collections.emptySortedMap());
+                Collections.emptySortedMap(),
+                false);
     }
 
     /// The format of a new directory.
@@ -98,6 +101,7 @@ public record NodeIdentity(
     private static final String JOINED = "joined=true";
     private static final String DATA_FROM_OTHERS = "queues.from-others=true";
     private static final String DATA_RESET_PENDING = "queues.anew=true";
+    private static final String HAS_KEYSPACE = "keyspace=true";
     private static final String CHECKSUM = "crc32c";
     private static final String DATA_REPLICAS = "replicas";
 
@@ -178,7 +182,8 @@ public record NodeIdentity(
                 joined,
                 dataFromOthers,
                 dataResetPending,
-                dataReplicas);
+                dataReplicas,
+                hasKeyspace);
     }
 
     private boolean joinsDataGroups() {
@@ -236,7 +241,23 @@ public record NodeIdentity(
                 false,
                 needsList
                         ? Collections.unmodifiableSortedMap(new TreeMap<>(replicas))
-                        : Collections.emptySortedMap());
+                        : Collections.emptySortedMap(),
+                hasKeyspace);
+    }
+
+    public NodeIdentity withKeyspace() {
+        return new NodeIdentity(
+                format,
+                nodeId,
+                dataGroups,
+                serviceGroups,
+                clusterId,
+                directoryId,
+                joined,
+                dataFromOthers,
+                dataResetPending,
+                dataReplicas,
+                true);
     }
 
     /// Returns this identity after the journal's old records of the data groups were discarded.
@@ -251,7 +272,8 @@ public record NodeIdentity(
                 joined,
                 dataFromOthers,
                 false,
-                dataReplicas);
+                dataReplicas,
+                hasKeyspace);
     }
 
     /// Returns this identity with a new cluster id, as the node that bootstrapped it. The replica ids,
@@ -267,7 +289,8 @@ public record NodeIdentity(
                 false,
                 false,
                 dataResetPending,
-                dataReplicas);
+                dataReplicas,
+                hasKeyspace);
     }
 
     /// Returns this identity with exactly these data groups, each under the directory's id. Their
@@ -293,6 +316,9 @@ public record NodeIdentity(
             groups.add(GroupInfo.of(GroupKind.SCRATCH.id(nodeId)));
             groups.add(GroupInfo.of(GroupKind.SINGLE.id(nodeId)));
         }
+        if (hasKeyspace) {
+            groups.add(GroupInfo.of(GroupKind.KEYSPACE.id(1)));
+        }
         return groups;
     }
 
@@ -302,6 +328,8 @@ public record NodeIdentity(
             case SCRATCH, SINGLE -> true;
             case DATA -> !joinsDataGroups();
             case META, SERVICES -> !joined;
+            // Its initial voters are written when the replica is added.
+            case KEYSPACE -> false;
         };
     }
 
@@ -323,6 +351,7 @@ public record NodeIdentity(
                         + (joined ? JOINED + "\n" : "")
                         + (dataFromOthers ? DATA_FROM_OTHERS + "\n" : "")
                         + (dataResetPending ? DATA_RESET_PENDING + "\n" : "")
+                        + (hasKeyspace ? HAS_KEYSPACE + "\n" : "")
                         + (dataReplicas.isEmpty()
                                 ? ""
                                 : DATA_REPLICAS + "=" + formatReplicas() + "\n");
@@ -354,7 +383,8 @@ public record NodeIdentity(
                 joined,
                 dataFromOthers,
                 dataResetPending,
-                dataReplicas);
+                dataReplicas,
+                hasKeyspace);
     }
 
     /// Replaces the file durably, but keeps the mark of [#markSealedSegments].
@@ -428,7 +458,8 @@ public record NodeIdentity(
                     text.lines().anyMatch(DATA_RESET_PENDING::equals),
                     text.lines().noneMatch(line -> line.startsWith(DATA_REPLICAS + "="))
                             ? Collections.emptySortedMap()
-                            : parseReplicas(value(text, DATA_REPLICAS)));
+                            : parseReplicas(value(text, DATA_REPLICAS)),
+                    text.lines().anyMatch(HAS_KEYSPACE::equals));
         } catch (IllegalArgumentException e) {
             throw new IOException(disk.describe(FILE) + " is corrupt: " + e.getMessage(), e);
         }

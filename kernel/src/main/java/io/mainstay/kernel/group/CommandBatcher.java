@@ -67,6 +67,10 @@ public final class CommandBatcher<R> {
     /// rejected, along with any command that shares a proposal with them.
     public static final class Chain {
         private volatile boolean broken;
+
+        public boolean isBroken() {
+            return broken;
+        }
     }
 
     private static final ProposalOutcome.Rejected CHAIN_BROKEN =

@@ -22,6 +22,7 @@ public record GroupInfo(int id, GroupKind kind) {
         int number = kind.number(id);
         return switch (kind) {
             case META -> "meta";
+            case KEYSPACE -> "keyspace";
             case DATA -> Integer.toString(number);
             case SERVICES -> "services " + number;
             case SCRATCH -> number == 1 ? "memory" : "memory " + number;

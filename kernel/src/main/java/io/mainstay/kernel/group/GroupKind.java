@@ -24,7 +24,10 @@ public enum GroupKind {
     /// is its sole voter.
     SCRATCH(20_001, 29_999),
     /// Durable queues with a single replica. One group per node, which is its sole voter.
-    SINGLE(30_001, 39_999);
+    SINGLE(30_001, 39_999),
+
+    /// The keys of the Redis protocol. One group, created on first use, with a replica on every node.
+    KEYSPACE(40_001, 40_001);
 
     private final int first;
     private final int last;

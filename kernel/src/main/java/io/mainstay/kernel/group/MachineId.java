@@ -55,6 +55,10 @@ public enum MachineId {
     TIERS(30, FormatLevel.V0_3),
     /// Locks of orderly consumers on partitions; in the data groups.
     QUEUE_LOCKS(31, FormatLevel.V0_3),
+    /// The keys of the Redis protocol; in the keyspace group.
+    KEYSPACE(36, FormatLevel.V0_3),
+    /// The initial voters of the keyspace group; in `meta`.
+    KEYSPACE_GROUP(37, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

@@ -72,6 +72,23 @@ public interface RaftGroup {
     /// this call. Calls `failed` if that cannot be confirmed (no leader for two seconds).
     void awaitReadable(Runnable ready, java.util.function.Consumer<ProposalOutcome> failed);
 
+    /// Whether a read needs no [#awaitReadable], because this replica leads on a node without peers.
+    default boolean isReadableNow() {
+        return false;
+    }
+
+    /// Takes a snapshot as soon as possible.
+    default void requestSnapshot() {}
+
+    /// Makes this follower fall behind on purpose, so that the leader's snapshot replaces its state.
+    /// The caller must keep the leader appending entries and [taking snapshots][#requestSnapshot] while
+    /// [#isSkippingLog] holds. The attempt ends if the leader commits nothing for three seconds.
+    default void skipLog() {}
+
+    default boolean isSkippingLog() {
+        return false;
+    }
+
     /// Runs a task on the apply thread, after the entries applied so far and in call order. Use it
     /// for state that belongs to the apply thread but is not replicated. If the group is fenced or
     /// the node stops, `dropped` runs instead, on any thread.

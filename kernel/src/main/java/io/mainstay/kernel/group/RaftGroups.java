@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -176,7 +177,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @param maxDelay zero disables lingering
     public void setCommitDelay(Duration maxDelay) {
-        schedulers.all().forEach(each -> each.commitLinger.setMaxDelay(maxDelay));
+        schedulers.setCommitDelay(maxDelay);
     }
 
     /// Starts the threads.
@@ -415,6 +416,14 @@ public final class RaftGroups implements AutoCloseable {
     /// no node has ever had a replica of them.
     public CompletableFuture<Boolean> bootstrapGroups(Set<Integer> groups, int dataGroups) {
         return changer.add(groups, dataGroups, true);
+    }
+
+    /// Like [#addReplicas], for the keyspace group.
+    ///
+    /// @param initialVoters the data directory id of each initial voter by node, if this node is one of
+    ///     them; else empty
+    public CompletableFuture<Boolean> addKeyspaceReplica(Map<Integer, String> initialVoters) {
+        return changer.addKeyspace(initialVoters);
     }
 
     /// Whether all [listeners][#addReplicaListener] have been notified of the replica.

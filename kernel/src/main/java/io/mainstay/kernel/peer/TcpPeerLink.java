@@ -335,7 +335,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
             return false;
         }
         OutboundPeerConnection own =
-                peer.lane(PeerLane.ofShard(shards().shardOf(RaftFrame.groupOf(frame))));
+                peer.lane(PeerLane.ofShard(shards().linkShardOf(RaftFrame.groupOf(frame))));
         return (own.reads() == null ? peer.lane(PeerLane.RAFT) : own)
                 .send(Unpooled.wrappedBuffer(frame));
     }
@@ -440,8 +440,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     @Override
-    public IoPoller ioPoller(int shard) {
-        return loops.driver(shard);
+    public @Nullable IoPoller ioPoller(int shard) {
+        return shard == shards().keyspaceShard() ? null : loops.driver(shard);
     }
 
     @Override

@@ -101,6 +101,7 @@ public record RpcMethod<Q, A>(
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int ELECT_PREFERRED_LEADER = 200;
+        public static final int KEYSPACE_HEAP = 201;
         public static final int TRAFFIC_PROTOCOLS = 241;
         public static final int TRAFFIC_CONNECTIONS = 242;
         public static final int TRAFFIC_FLOWS = 243;

@@ -15,6 +15,7 @@ import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ConsistentCut;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -65,6 +66,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     private final ServiceRuntime runtime;
     private final GroupDirectory groupDirectory;
     private final DataGroupsMachine dataGroups;
+    private final KeyspaceGroupProvisioner keyspace;
     private final GroupContents contents;
     private final ConsistentCut cut;
     private final BackupSourceServer server;
@@ -94,6 +96,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         this.runtime = services.get(ServiceRuntime.class);
         this.groupDirectory = services.get(GroupDirectory.class);
         this.dataGroups = services.get(DataGroupsMachine.class);
+        this.keyspace = services.get(KeyspaceGroupProvisioner.class);
         this.contents = GroupContents.of(services);
         this.cut = new ConsistentCut(runtime, rpc, services.get(CommitGate.class), platform);
         this.server = new BackupSourceServer(rpc, platform, ids -> pinLocally(ids, null));
@@ -233,6 +236,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
             BackupWaits.catchUp(List.of(groups.meta()));
         }
         if (isAlone != isAlone()
+                || (keyspace.exists() && !identity.hasKeyspace())
                 || !dataGroups.view().ids().equals(intent.ids())
                 || dataGroups.view().lastId() != intent.lastId()
                 || !selector.contentsOf(intent, omitted).equals(omittedContents)

@@ -47,7 +47,11 @@ public record ReplicaExporter(
         }
         // The node cannot serve while these groups lag, so they never defer a snapshot, and go
         // first.
-        IntPredicate isShared = id -> GroupKind.META.has(id) || GroupKind.SERVICES.has(id);
+        IntPredicate isShared =
+                id ->
+                        GroupKind.META.has(id)
+                                || GroupKind.SERVICES.has(id)
+                                || GroupKind.KEYSPACE.has(id);
         long sharedEnd = copyFiles(isShared, frames, listener, corruption);
         long end = copyFiles(isShared.negate(), frames, listener, corruption);
         try {

@@ -5,6 +5,7 @@ import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -110,6 +111,9 @@ public final class ClusterRecovery {
                 first.inventory()
                         .identity()
                         .hosting(plan.dataGroups().initialCount(), plan.dataGroups().ids());
+        if (plan.sourceOf(GroupKind.KEYSPACE.id(1)).isPresent()) {
+            identity = identity.withKeyspace();
+        }
         for (Survivor survivor : plan.survivors()) {
             Platform platform = RealPlatform.at(survivor.directory());
             try (Closeable lock = lock(survivor.directory(), platform);

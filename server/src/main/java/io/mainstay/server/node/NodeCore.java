@@ -37,6 +37,8 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.kernel.placement.KeyspaceGroupMachine;
+import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -203,6 +205,7 @@ public record NodeCore(
                 new NodeTiering(
                         config.values(), platform, () -> placement.placement().level(), services));
         TieredStorage tiers = services.get(TieredStorage.class);
+        KeyspaceGroupMachine keyspaceGroup = new KeyspaceGroupMachine();
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
                 new DomainContext(
@@ -221,11 +224,18 @@ public record NodeCore(
                                         group,
                                         machines(
                                                 group,
-                                                List.of(placement, cluster.machine(), dataGroups),
+                                                List.of(
+                                                        placement,
+                                                        cluster.machine(),
+                                                        dataGroups,
+                                                        keyspaceGroup),
                                                 domains)),
                         movedState(domains),
                         cluster.link());
         opened.set(groups);
+        services.register(
+                KeyspaceGroupProvisioner.class,
+                new KeyspaceGroupProvisioner(groups, keyspaceGroup, cluster::members));
         groups.setReplicaHints(group -> dataGroups.view().hostsOf(group));
         if (!isNew) {
             // Until `meta` is replayed its level may be too low for the state of the other groups.
@@ -320,6 +330,13 @@ public record NodeCore(
         services.register(ServiceRuntime.class, runtime);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);
+        KeyspaceGroupProvisioner keyspace = services.get(KeyspaceGroupProvisioner.class);
+        keyspace.reconcile().join();
+        runtime.every(
+                ServiceRuntime.TICK,
+                () -> {
+                    var _ = keyspace.reconcile();
+                });
         services.get(TieredStorage.class).start(runtime);
         services.register(CommitGate.class, new CommitGate());
         for (Domain domain : domains) {
@@ -471,10 +488,10 @@ public record NodeCore(
     }
 
     /// Whether the node is of no use while this replica has no leader. That is not so for a data group
-    /// that is moving, or that only some of the nodes host.
+    /// that is moving, or that only some of the nodes host, nor for the keyspace.
     private boolean isEssential(RaftGroup replica) {
         if (!replica.info().isData()) {
-            return true;
+            return replica.info().kind() != GroupKind.KEYSPACE;
         }
         DataGroup group = services.get(DataGroupsMachine.class).view().find(replica.id());
         if (group == null || !group.isActive()) {

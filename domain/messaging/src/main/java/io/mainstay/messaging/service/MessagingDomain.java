@@ -120,7 +120,7 @@ public final class MessagingDomain implements Domain {
         return switch (group.kind()) {
             case META -> List.of(topology);
             case DATA, SCRATCH, SINGLE -> List.of(messaging.machineFor(group));
-            case SERVICES -> List.of();
+            case SERVICES, KEYSPACE -> List.of();
         };
     }
 

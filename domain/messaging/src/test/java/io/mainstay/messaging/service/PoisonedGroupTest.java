@@ -80,7 +80,7 @@ class PoisonedGroupTest {
                                         switch (group.kind()) {
                                             case META -> machine;
                                             case DATA -> poisonable(messaging.machineFor(group));
-                                            case SERVICES, SCRATCH, SINGLE ->
+                                            case SERVICES, SCRATCH, SINGLE, KEYSPACE ->
                                                     messaging.machineFor(group);
                                         }));
         groups.start();

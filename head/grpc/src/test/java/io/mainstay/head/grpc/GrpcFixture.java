@@ -61,7 +61,7 @@ final class GrpcFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users);
                                     case SERVICES -> List.of(registry.machineFor(group));
-                                    case DATA, SCRATCH, SINGLE -> List.of();
+                                    case DATA, SCRATCH, SINGLE, KEYSPACE -> List.of();
                                 });
         opened.set(groups);
         groups.start();

@@ -147,7 +147,7 @@ public final class AdminFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users, topologyMachine);
                                     case SERVICES -> List.of(registry.machineFor(group));
-                                    case DATA, SCRATCH, SINGLE ->
+                                    case DATA, SCRATCH, SINGLE, KEYSPACE ->
                                             List.of(messaging.machineFor(group));
                                 });
         opened.set(groups);

@@ -27,7 +27,7 @@ public final class HostedGroups {
 
     public HostedGroups(ShardLayout shards) {
         this.shards = shards;
-        for (int shard = 0; shard < shards.size(); shard++) {
+        for (int shard = 0; shard <= shards.keyspaceShard(); shard++) {
             byShard.add(new CopyOnWriteArrayList<>());
         }
     }

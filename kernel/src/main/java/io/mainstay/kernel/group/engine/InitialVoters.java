@@ -45,6 +45,23 @@ public record InitialVoters(List<Voter> all) {
                                         : SOLE_VOTER_ADDRESS)));
     }
 
+    /// @param directories the data directory id of each voter, by node; includes `self`
+    static InitialVoters of(NodeIdentity self, Map<Integer, String> directories) {
+        if (directories.size() == 1) {
+            return soleVoter(self);
+        }
+        return new InitialVoters(
+                directories.keySet().stream()
+                        .sorted()
+                        .map(
+                                node ->
+                                        new Voter(
+                                                node,
+                                                Uuid.fromString(directories.get(node)),
+                                                addressOf(node)))
+                        .toList());
+    }
+
     public VoterSet toVoterSet() {
         Map<Integer, VoterSet.VoterNode> nodes = new LinkedHashMap<>();
         for (Voter voter : all) {

@@ -67,6 +67,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     final long snapshotLogBytes;
     final HoldRules rules;
     final RaftScheduler scheduler;
+    final LogSkipper logSkipper;
+    private final AtomicBoolean isSnapshotRequested = new AtomicBoolean();
 
     /// Set when the engine is created; replaced by a rebuild.
     volatile @Nullable ReadIndex reads;
@@ -165,6 +167,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.replicationLatency = new ReplicationLatencySampler(latencies.replication());
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
         this.scheduler = scheduler;
+        this.logSkipper = new LogSkipper(clock);
         this.proposals =
                 new ProposalQueue(this, scheduler.outbox(), config.maxPendingBytes(), incarnation);
     }
@@ -338,6 +341,32 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
                     new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping"));
         }
         wakeDriver();
+    }
+
+    @Override
+    public boolean isReadableNow() {
+        return soleVoter && scheduler.isStandalone() && isActiveLeader() && !isFenced();
+    }
+
+    @Override
+    public void requestSnapshot() {
+        isSnapshotRequested.set(true);
+        wakeApplier();
+    }
+
+    @Override
+    public boolean consumeSnapshotRequest() {
+        return isSnapshotRequested.get() && isSnapshotRequested.getAndSet(false);
+    }
+
+    @Override
+    public void skipLog() {
+        logSkipper.start();
+    }
+
+    @Override
+    public boolean isSkippingLog() {
+        return logSkipper.isActive();
     }
 
     /// Whether the group has a leader and, if this replica serves reads, it has published what that

@@ -268,8 +268,10 @@ final class PeerChannel implements NetworkChannel {
         RaftResponse.Inbound response =
                 new RaftResponse.Inbound(
                         frame.correlationId(), message, pending.request.destination());
-        if (pending.request.data() instanceof FetchSnapshotRequestData snapshot
-                && snapshot.maxBytes() == 0) {
+        if ((pending.request.data() instanceof FetchSnapshotRequestData snapshot
+                        && snapshot.maxBytes() == 0)
+                || (message instanceof FetchResponseData entries
+                        && group.logSkipper.strip(entries))) {
             delayedResponses.add(
                     new DelayedResponse(
                             group.clock.nanoTime() + EMPTY_FETCH_INTERVAL_NANOS,

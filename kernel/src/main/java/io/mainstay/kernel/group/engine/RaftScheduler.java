@@ -129,7 +129,9 @@ public final class RaftScheduler {
         // No inline workers if other nodes wait for the driver. Nor for several data shards: an
         // event
         // loop would run them, and their syncs, one after another.
-        if (shard == ShardLayout.CONTROL_SHARD || wiring.shards().dataShards() == 1) {
+        if (shard == ShardLayout.CONTROL_SHARD
+                || shard == wiring.shards().keyspaceShard()
+                || wiring.shards().dataShards() == 1) {
             driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
         }
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
@@ -143,6 +145,10 @@ public final class RaftScheduler {
                         pool.livePayloadBytes,
                         driverSignal::wake);
         this.tickOrder = new GroupTickOrder(hosted, journal, wiring.bulkBytes());
+    }
+
+    boolean isStandalone() {
+        return wiring.isStandalone();
     }
 
     RaftOutbox outbox() {
@@ -187,15 +193,19 @@ public final class RaftScheduler {
         Runnable driving = () -> pool.runLoop(driverSignal, this::driverIteration);
         IoPoller poller = wiring.link().ioPoller(shard);
         if (poller == null) {
-            platform.threads().start(ShardLayout.threadName("driver", shard), driving);
+            platform.threads().start(threadName("driver"), driving);
         } else {
             driverSignal.setPoller(poller);
             poller.runDriver(driving);
         }
         platform.threads()
-                .start(
-                        ShardLayout.threadName("apply", shard),
-                        () -> pool.runLoop(applySignal, this::applyIteration));
+                .start(threadName("apply"), () -> pool.runLoop(applySignal, this::applyIteration));
+    }
+
+    private String threadName(String role) {
+        return shard == wiring.shards().keyspaceShard()
+                ? "keyspace-" + role
+                : ShardLayout.threadName(role, shard);
     }
 
     long driverIteration() {

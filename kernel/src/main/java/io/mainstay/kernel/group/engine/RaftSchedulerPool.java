@@ -2,6 +2,7 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.sealing.SealingSource;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.segment.SegmentStores;
@@ -15,15 +16,17 @@ import org.slf4j.LoggerFactory;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
 /// Runs the threads of a node's raft groups: a [RaftScheduler] for each shard, and the journal's sync
@@ -44,7 +47,8 @@ public final class RaftSchedulerPool {
     private final Journal journal;
     private final ShardLayout shards;
     private final HostedGroups hosted;
-    private final List<RaftScheduler> schedulers = new ArrayList<>();
+    private final List<RaftScheduler> schedulers = new CopyOnWriteArrayList<>();
+    private final IntFunction<RaftScheduler> newScheduler;
     private final BackupFilePin filePin;
     private final SegmentMaintenance segments;
 
@@ -52,6 +56,10 @@ public final class RaftSchedulerPool {
     /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
     /// sometimes waits for the CPU, and a second thread would have to wait too.
     private volatile int slowSyncs;
+
+    // Guarded by this object.
+    private Duration commitDelay = CommitLinger.DEFAULT_MAX_DELAY;
+    private boolean isRunning;
 
     /// @param onGroupReady runs when a hosted group first becomes ready
     public RaftSchedulerPool(
@@ -76,17 +84,19 @@ public final class RaftSchedulerPool {
                                         .<SealingSource>map(GroupRunner::applier)
                                         .toList());
         this.filePin = new BackupFilePin(journal, segments.stores(), schedulers);
+        this.newScheduler =
+                shard ->
+                        new RaftScheduler(
+                                this,
+                                shard,
+                                config,
+                                platform,
+                                journal,
+                                wiring,
+                                hosted.inShard(shard),
+                                onGroupReady);
         for (int shard = 0; shard < shards.size(); shard++) {
-            schedulers.add(
-                    new RaftScheduler(
-                            this,
-                            shard,
-                            config,
-                            platform,
-                            journal,
-                            wiring,
-                            hosted.inShard(shard),
-                            onGroupReady));
+            schedulers.add(newScheduler.apply(shard));
         }
     }
 
@@ -97,7 +107,28 @@ public final class RaftSchedulerPool {
 
     /// Returns the scheduler of a group, whether or not the group is hosted.
     public RaftScheduler of(int group) {
-        return schedulers.get(shards.shardOf(group));
+        int shard = shards.shardOf(group);
+        if (shard == schedulers.size()) {
+            addKeyspaceShard();
+        }
+        return schedulers.get(shard);
+    }
+
+    private synchronized void addKeyspaceShard() {
+        if (schedulers.size() == shards.keyspaceShard()) {
+            RaftScheduler added = newScheduler.apply(shards.keyspaceShard());
+            added.commitLinger.setMaxDelay(commitDelay);
+            schedulers.add(added);
+            if (isRunning) {
+                added.start();
+            }
+        }
+    }
+
+    /// See [io.mainstay.kernel.group.RaftGroups#setCommitDelay].
+    public synchronized void setCommitDelay(Duration maxDelay) {
+        commitDelay = maxDelay;
+        schedulers.forEach(each -> each.commitLinger.setMaxDelay(maxDelay));
     }
 
     public SegmentMaintenance segments() {
@@ -123,16 +154,16 @@ public final class RaftSchedulerPool {
         }
     }
 
-    /// Runs a short task once every driver has begun a new iteration.
+    /// Runs a short task once every driver with connections has begun a new iteration.
     public void runAfterAllDrivers(Runnable task) {
-        AtomicInteger remaining = new AtomicInteger(schedulers.size());
+        AtomicInteger remaining = new AtomicInteger(shards.size());
         Runnable countDown =
                 () -> {
                     if (remaining.decrementAndGet() == 0) {
                         task.run();
                     }
                 };
-        schedulers.forEach(each -> each.runForOneGroup(countDown));
+        schedulers.stream().limit(shards.size()).forEach(each -> each.runForOneGroup(countDown));
     }
 
     /// Runs a task that may use the engines of all data groups. It runs on the first of their drivers
@@ -157,7 +188,7 @@ public final class RaftSchedulerPool {
 
     /// Runs a task while the drivers after shard `held` are paused.
     private void runPaused(int held, Runnable task) {
-        if (held == schedulers.size() - 1) {
+        if (held == shards.size() - 1) {
             task.run();
             return;
         }
@@ -166,7 +197,8 @@ public final class RaftSchedulerPool {
         next.driverSignal.wake();
     }
 
-    public void start() {
+    public synchronized void start() {
+        isRunning = true;
         journal.enableAsyncPreallocation(preallocateSignal::wake);
         schedulers.forEach(RaftScheduler::start);
         startLoop("mainstay-sync", syncSignal, () -> syncJournal(null));
@@ -235,9 +267,14 @@ public final class RaftSchedulerPool {
 
     /// Stops the threads in the order of the write path.
     public void stop() {
-        schedulers.forEach(each -> stop(each.driverSignal));
+        List<RaftScheduler> started;
+        synchronized (this) {
+            isRunning = false;
+            started = List.copyOf(schedulers);
+        }
+        started.forEach(each -> stop(each.driverSignal));
         stop(syncSignal);
-        schedulers.forEach(each -> stop(each.applySignal));
+        started.forEach(each -> stop(each.applySignal));
         stop(preallocateSignal);
     }
 

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// Adds and removes replicas of data groups while the node runs, one change at a time.
+/// Adds and removes replicas while the node runs, one change at a time.
 ///
 /// ```
 /// add     delete old files → reset record, synced → identity file → start → notify listeners
@@ -99,13 +99,31 @@ public final class ReplicaChanger {
     ///
     /// @param bootstrap whether the groups are new, with this node as their sole voter
     public CompletableFuture<Boolean> add(Set<Integer> groups, int dataGroups, boolean bootstrap) {
-        return begin(new Addition(groups, dataGroups, bootstrap));
+        requireDataGroups(groups);
+        InitialVoters voters = bootstrap ? InitialVoters.soleVoter(factory.identity()) : null;
+        return begin(
+                new Addition(
+                        groups, voters, added -> identityAdding(added, dataGroups, bootstrap)));
+    }
+
+    /// See [io.mainstay.kernel.group.RaftGroups#addKeyspaceReplica].
+    public CompletableFuture<Boolean> addKeyspace(Map<Integer, String> initialVoters) {
+        InitialVoters voters =
+                initialVoters.isEmpty()
+                        ? null
+                        : InitialVoters.of(factory.identity(), initialVoters);
+        return begin(
+                new Addition(
+                        Set.of(GroupKind.KEYSPACE.id(1)),
+                        voters,
+                        _ -> factory.identity().withKeyspace()));
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#removeReplicas].
     ///
     /// @param force whether to remove replicas that take themselves for voters, too
     public CompletableFuture<Boolean> remove(Set<Integer> groups, boolean force) {
+        requireDataGroups(groups);
         return begin(new Removal(groups, force));
     }
 
@@ -116,11 +134,14 @@ public final class ReplicaChanger {
         }
     }
 
-    private synchronized CompletableFuture<Boolean> begin(Change change) {
+    private static void requireDataGroups(Set<Integer> groups) {
         Check.that(
-                change.groups.stream().allMatch(GroupKind.DATA::has),
+                groups.stream().allMatch(GroupKind.DATA::has),
                 "only replicas of data groups can be added and removed, not %s",
-                change.groups);
+                groups);
+    }
+
+    private synchronized CompletableFuture<Boolean> begin(Change change) {
         if (closed) {
             return CompletableFuture.failedFuture(new IOException("the node is stopping"));
         }
@@ -165,6 +186,20 @@ public final class ReplicaChanger {
         return changed;
     }
 
+    private NodeIdentity identityAdding(Set<Integer> groups, int dataGroups, boolean bootstrap)
+            throws IOException {
+        NodeIdentity before = factory.identity();
+        SortedMap<Integer, Uuid> ids = before.hostedDataReplicas();
+        // A leader of the previous release promotes a replica only under its directory's id.
+        // The first replica of a group has no predecessor, and is the initial voter under that
+        // id.
+        boolean hasOwnIds = !bootstrap && hosted.formatLevel() >= FormatLevel.V0_3;
+        for (int id : groups) {
+            ids.put(id, hasOwnIds ? before.newReplicaId(platform) : before.directoryId());
+        }
+        return identityWith(dataGroups, ids);
+    }
+
     private void store(NodeIdentity changed) throws IOException {
         changed.write(platform.disk());
         factory = factory.withIdentity(changed);
@@ -194,6 +229,10 @@ public final class ReplicaChanger {
                                                 "replica listener", () -> each.onRemoved(group)));
             }
         }
+    }
+
+    private interface IdentityChange {
+        NodeIdentity adding(Set<Integer> groups) throws IOException;
     }
 
     private interface Step {
@@ -267,14 +306,18 @@ public final class ReplicaChanger {
     private final class Addition extends Change {
         private record NewReplica(GroupStorage storage, StateMachineSet machines) {}
 
-        private final int dataGroups;
-        private final boolean bootstrap;
+        private final @Nullable InitialVoters voters;
+        private final IdentityChange identityChange;
         private final List<NewReplica> replicas = new ArrayList<>();
 
-        Addition(Set<Integer> groups, int dataGroups, boolean bootstrap) {
+        /// @param voters the voters to bootstrap the groups with; null to start as an observer
+        Addition(
+                Set<Integer> groups,
+                @Nullable InitialVoters voters,
+                IdentityChange identityChange) {
             super(groups);
-            this.bootstrap = bootstrap;
-            this.dataGroups = dataGroups;
+            this.voters = voters;
+            this.identityChange = identityChange;
         }
 
         @Override
@@ -284,16 +327,7 @@ public final class ReplicaChanger {
                 finish(false);
                 return;
             }
-            NodeIdentity before = factory.identity();
-            SortedMap<Integer, Uuid> ids = before.hostedDataReplicas();
-            // A leader of the previous release promotes a replica only under its directory's id.
-            // The first replica of a group has no predecessor, and is the initial voter under that
-            // id.
-            boolean hasOwnIds = !bootstrap && hosted.formatLevel() >= FormatLevel.V0_3;
-            for (int id : groups) {
-                ids.put(id, hasOwnIds ? before.newReplicaId(platform) : before.directoryId());
-            }
-            NodeIdentity changed = identityWith(dataGroups, ids);
+            NodeIdentity changed = identityChange.adding(groups);
             onIoThread(() -> openStorage(changed));
         }
 
@@ -324,10 +358,10 @@ public final class ReplicaChanger {
             if (journal.hasFailed()) {
                 throw new IOException("the journal has failed; restart the node");
             }
-            if (bootstrap) {
-                replicas.forEach(
-                        replica ->
-                                replica.storage.bootstrapIfNew(InitialVoters.soleVoter(changed)));
+            if (voters != null) {
+                for (NewReplica replica : replicas) {
+                    replica.storage.bootstrapIfNew(voters);
+                }
             }
             store(changed);
             onDriver(this::startEngines);
@@ -340,6 +374,7 @@ public final class ReplicaChanger {
                 runners.add(loader.createRunner(factory, replica.storage, replica.machines));
             }
             hosted.add(runners);
+            runners.forEach(runner -> runner.group().wakeDriver());
             onIoThread(
                     () -> {
                         runners.forEach(runner -> announce(runner.group(), true));

@@ -12,6 +12,9 @@ public interface SnapshotOwner extends GroupContext, GroupExecutor, GroupFence {
     /// Returns the first offset that the replica's latest durable snapshot does not contain.
     long snapshotOffset();
 
+    /// Whether a snapshot was requested since the last call.
+    boolean consumeSnapshotRequest();
+
     ReplicaSize size();
 
     ReplicaMetrics metrics();

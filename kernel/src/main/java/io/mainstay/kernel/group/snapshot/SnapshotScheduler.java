@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.kernel.group.log.JournalRaftLog;
@@ -174,7 +175,8 @@ public final class SnapshotScheduler {
         Duration age = Duration.ofNanos(group.clock().nanoTime() - snapshotNanos);
         // A larger state is written less often, so that snapshots never cost more than the log
         // itself.
-        if (bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
+        if (!group.consumeSnapshotRequest()
+                && bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
                 && !isDueByAge(age)
                 && !retainsTooMuchJournal()) {
             return false;
@@ -190,9 +192,11 @@ public final class SnapshotScheduler {
                         // Payloads that are applied while another thread writes the state must be
                         // retained.
                         Math.min(machines.payloadsNeededFrom(), entryBytes));
-        // The state grew by at most the applied log bytes.
+        // The state grew by at most the applied log bytes, unless scripts wrote it.
         boolean small =
-                stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
+                !GroupKind.KEYSPACE.has(group.id())
+                        && stateBytes + bytesSinceSnapshot
+                                < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
         FrozenState state = small ? null : machines.frozenState();
         bytesSinceSnapshot = 0;
         payloadBytesAtSnapshot = machines.livePayloadBytes();
@@ -294,6 +298,10 @@ public final class SnapshotScheduler {
                                     JOURNAL_PER_STATE_BYTE * stateBytes,
                                     tail / 2,
                                     tail + tail / 2));
+        }
+        if (GroupKind.KEYSPACE.has(group.id())) {
+            // Rewriting a large state must cost less than the journal space that it frees.
+            retainedByPayloads = STATE_PER_LOG_BYTE * stateBytes;
         }
         return end - Math.max(snapshot, log.oldestPosition(end))
                 > Math.max(config.snapshotLogBytes(), retainedByPayloads);

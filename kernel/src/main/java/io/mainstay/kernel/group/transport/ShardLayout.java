@@ -9,6 +9,9 @@ import io.mainstay.kernel.group.GroupKind;
 /// `meta` and the services groups share the control shard. Their domains rely on that, and share
 /// state between these groups without locks.
 ///
+/// The keyspace group runs users' scripts, so it has a shard to itself. That shard starts on demand,
+/// and uses the connections of a data shard.
+///
 /// @param dataShards the number of shards for all other groups; with 0 the control shard runs them
 public record ShardLayout(int dataShards) {
     public static final int CONTROL_SHARD = 0;
@@ -22,12 +25,21 @@ public record ShardLayout(int dataShards) {
                 dataShards);
     }
 
-    /// Returns the number of shards, including the control shard.
+    /// Returns the number of shards with connections, including the control shard.
     public int size() {
         return 1 + dataShards;
     }
 
+    public int keyspaceShard() {
+        return size();
+    }
+
     public int shardOf(int group) {
+        return GroupKind.KEYSPACE.has(group) ? keyspaceShard() : linkShardOf(group);
+    }
+
+    /// Returns the shard whose connections carry a group's frames.
+    public int linkShardOf(int group) {
         return GroupKind.META.has(group) || GroupKind.SERVICES.has(group)
                 ? CONTROL_SHARD
                 : dataShard(group);
