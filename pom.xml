@@ -289,6 +289,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>

@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>

@@ -41,6 +41,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rocketmq</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-redis</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId></dependency>

@@ -22,6 +22,7 @@ import io.mainstay.head.rocketmq.RocketMqHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.keyspace.service.KeyspaceDomain;
 import io.mainstay.messaging.service.MessagingDomain;
 import io.mainstay.registry.service.RegistryDomain;
 import io.mainstay.rocketmq.service.RocketMqDomain;
@@ -49,6 +50,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             RocketMqDomain.factory(),
                             CoordinationDomain.factory(),
                             ConfigurationDomain.factory(),
+                            KeyspaceDomain.factory(),
                             GatewayDomain.factory(),
                             TransactionDomain.factory()),
                     List.of(

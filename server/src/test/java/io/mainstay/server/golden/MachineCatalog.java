@@ -26,10 +26,16 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.KeyspaceGroupMachine;
+import io.mainstay.kernel.placement.KeyspaceGroupSeed;
 import io.mainstay.kernel.tier.OwnerId;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TierCommand;
 import io.mainstay.kernel.tier.TierMachine;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.KeyspaceCommandCodec;
+import io.mainstay.keyspace.service.KeyspaceInternals;
+import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -243,6 +249,17 @@ final class MachineCatalog {
                             QuotaCommand.class,
                             QuotaCommand::encode,
                             _ -> QuotaCommand.LEVEL),
+                    GoldenMachine.of(
+                            KeyspaceGroupMachine::new,
+                            KeyspaceGroupSeed.class,
+                            KeyspaceGroupSeed::encode,
+                            _ -> KeyspaceGroupSeed.LEVEL),
+                    GoldenMachine.of(
+                                    () -> new KeyspaceMachine(1 << 20),
+                                    KeyspaceCommand.class,
+                                    KeyspaceCommandCodec::encode,
+                                    _ -> KeyspaceCommandCodec.LEVEL)
+                            .withExamples(KeyspaceInternals.EXAMPLES),
                     GoldenMachine.of(
                             SigningKeyMachine::new,
                             SigningKeyCommand.class,

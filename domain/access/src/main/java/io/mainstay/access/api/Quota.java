@@ -17,7 +17,10 @@ public enum Quota {
     LOCKS(7),
     COUNTERS(8),
     ROUTES(9),
-    DOCUMENTS(10);
+    DOCUMENTS(10),
+
+    /// The estimated heap of Redis keys and scripts.
+    REDIS_BYTES(11);
 
     /// The limit of a quota that is not set.
     public static final long UNLIMITED = Long.MAX_VALUE;

@@ -1,0 +1,48 @@
+package io.mainstay.keyspace.api;
+
+import io.mainstay.common.NumberedEnum;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+
+/// Selects the keys that a database gives up at the memory limit. `LRM` is "least recently
+/// modified": reads are not in the raft log, so replicas could not agree on LRU or LFU.
+public enum EvictionPolicy implements NumberedEnum {
+    NOEVICTION(0),
+    ALLKEYS_LRM(1),
+    ALLKEYS_RANDOM(2),
+    VOLATILE_LRM(3),
+    VOLATILE_RANDOM(4),
+    VOLATILE_TTL(5);
+
+    private final int number;
+
+    EvictionPolicy(int number) {
+        this.number = number;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    /// Whether only keys with a TTL are evicted.
+    public boolean isVolatile() {
+        return this == VOLATILE_LRM || this == VOLATILE_RANDOM || this == VOLATILE_TTL;
+    }
+
+    /// Returns the value of `maxmemory-policy`, such as `volatile-ttl`.
+    public String externalName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public static @Nullable EvictionPolicy ofExternalName(String name) {
+        for (EvictionPolicy policy : values()) {
+            if (policy.externalName().equalsIgnoreCase(name)) {
+                return policy;
+            }
+        }
+        return null;
+    }
+}

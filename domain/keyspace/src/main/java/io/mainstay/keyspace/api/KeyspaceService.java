@@ -1,0 +1,50 @@
+package io.mainstay.keyspace.api;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/// The replicated keyspace, as one node serves it. Thread-safe and non-blocking.
+///
+/// A failure of the cluster is an error reply: `TRYAGAIN` if the command had no effect, and
+/// `UNKNOWN` if it may have been applied. A full disk gives `MISCONF`.
+/// Callers check permissions and that the namespace exists.
+public interface KeyspaceService {
+
+    /// Opens a session on database 0, which is confined to the thread of `loop`.
+    KeyspaceSession openSession(String namespace, Executor loop, KeyspaceSession.Listener listener);
+
+    /// Runs commands atomically, as `EXEC` does; none of them blocks.
+    ///
+    /// @param executor runs the commands if all of them are reads
+    /// @return an array with the reply of each command, or one error
+    CompletableFuture<Reply> execute(
+            String namespace, int database, List<byte[][]> commands, Executor executor);
+
+    /// Returns the stats of this node's replica, which may lag.
+    KeyspaceStats localStats();
+
+    /// Returns stats that include every acknowledged write, or fails with an `IOException`.
+    CompletableFuture<KeyspaceStats> stats();
+
+    /// Sets the memory limit of all namespaces together. The reply is `OK` or an error.
+    ///
+    /// @param bytes 0 for a quarter of the smallest heap in the cluster
+    CompletableFuture<Reply> setMemoryLimit(long bytes);
+
+    CompletableFuture<Reply> setEvictionPolicy(
+            String namespace, int database, EvictionPolicy policy);
+
+    /// Removes the scripts and settings of a namespace. The reply is an error if it has keys.
+    CompletableFuture<Reply> removeNamespace(String namespace);
+
+    /// Returns the number of this node's subscribers for each channel or pattern, decoded as Latin-1.
+    Map<String, Integer> subscriberCounts(String namespace, SubscriptionKind kind);
+
+    /// Returns the raft id of the node that leads the keyspace, or -1 if this node reaches none.
+    int leader();
+
+    /// Returns how many replicas besides the leader have each acknowledged write.
+    int syncedReplicas();
+}

@@ -1,0 +1,96 @@
+package io.mainstay.keyspace.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The commands of one connection. They take effect, and their callbacks run, in call order.
+///
+/// Confined to the connection's event loop, which also runs all callbacks, possibly before the call
+/// returns. Setters and getters refer to the next command, not to those that are pending.
+public interface KeyspaceSession {
+
+    interface Listener {
+        /// @param pattern the pattern that matched, if `kind` is `PATTERN`
+        void onMessage(
+                SubscriptionKind kind, byte @Nullable [] pattern, byte[] channel, byte[] message);
+
+        /// Reports that the subscriber has missed messages. The connection must be closed.
+        void onMessagesLost(String reason);
+
+        /// Called when [#hasCapacity] has returned false and should be checked again.
+        void onCapacity();
+
+        /// Whether the connection takes more replies. After false, it must call [#resume].
+        default boolean isWritable() {
+            return true;
+        }
+    }
+
+    /// Runs a command of the keyspace, or `SELECT`, `MULTI`, `EXEC`, `DISCARD`, `WATCH` or `UNWATCH`.
+    /// An unknown command or a wrong number of arguments gets its error.
+    ///
+    /// @param arguments the name and its arguments; not modified afterwards
+    void execute(byte[][] arguments, Consumer<Reply> done);
+
+    /// Runs a command of the head in order. Within `MULTI` it is queued, and runs after the
+    /// transaction has been applied.
+    void executeLocal(Supplier<Reply> command, Consumer<Reply> done);
+
+    /// Replies with an error in order, and makes an open transaction fail.
+    void reject(Reply error, Consumer<Reply> done);
+
+    /// Runs a step after all earlier replies and before any later command starts.
+    void inOrder(Runnable step);
+
+    /// Like [#inOrder], once this node has applied every acknowledged write.
+    void whenCurrent(Runnable step, Consumer<Reply> failed);
+
+    /// Returns `notify-keyspace-events` of the namespace. Call from [#whenCurrent].
+    String keyspaceEvents();
+
+    /// Sets `notify-keyspace-events` of the namespace in order; the reply is `OK` or an error.
+    void setKeyspaceEvents(String flags, Consumer<Reply> done);
+
+    /// Subscribes at once, and returns false if this node has no room for it. Call from
+    /// [#whenCurrent], so that no earlier message arrives.
+    boolean subscribe(SubscriptionKind kind, byte[] name);
+
+    void unsubscribe(SubscriptionKind kind, byte[] name);
+
+    List<byte[]> subscriptions(SubscriptionKind kind);
+
+    int subscriptionCount(SubscriptionKind kind);
+
+    /// Rejects writes, also in scripts and transactions.
+    void setReadOnly(boolean isReadOnly);
+
+    void setResp3(boolean isResp3);
+
+    /// Returns the database of the commands that have started.
+    int database();
+
+    boolean isInTransaction();
+
+    boolean isBlocked();
+
+    /// Whether every callback has run.
+    boolean isIdle();
+
+    /// Ends a blocking command, and returns whether there was one.
+    ///
+    /// @param error its reply; null for the reply of a timeout
+    boolean unblock(@Nullable Reply error);
+
+    /// Whether the connection may send another command; see [Listener#onCapacity].
+    boolean hasCapacity();
+
+    /// See [Listener#isWritable].
+    void resume();
+
+    /// Drops subscriptions and blocking commands. No callback runs afterwards, but writes that do
+    /// not follow a blocking command are still applied.
+    void close();
+}

@@ -1,0 +1,8 @@
+package io.mainstay.keyspace.api;
+
+/// The subscriptions of `SUBSCRIBE`, `PSUBSCRIBE` and `SSUBSCRIBE`.
+public enum SubscriptionKind {
+    CHANNEL,
+    PATTERN,
+    SHARD_CHANNEL
+}

@@ -1,0 +1,68 @@
+package io.mainstay.keyspace.command;
+
+import io.mainstay.keyspace.api.EvictionPolicy;
+
+import java.util.Arrays;
+import java.util.List;
+
+/// A command in the keyspace's raft log.
+public sealed interface KeyspaceCommand {
+
+    /// Runs a client's command, or the commands of a transaction if no watched key has changed.
+    ///
+    /// @param quotaBytes the memory limit of the namespace
+    record Execute(
+            String namespace,
+            int database,
+            boolean isResp3,
+            boolean isReadOnly,
+            long quotaBytes,
+            boolean isTransaction,
+            List<WatchedKey> watched,
+            List<Invocation> invocations)
+            implements KeyspaceCommand {}
+
+    /// A command name with its arguments.
+    record Invocation(List<byte[]> arguments) {
+        public static Invocation of(byte[][] arguments) {
+            return new Invocation(Arrays.asList(arguments));
+        }
+
+        public byte[][] toArray() {
+            return arguments.toArray(new byte[0][]);
+        }
+    }
+
+    record WatchedKey(int database, byte[] key, long version) {}
+
+    /// Sets the secret key of the hash function, and the first automatic limit. Has an effect only as
+    /// the first command.
+    record Initialize(long seed0, long seed1, long limitBytes) implements KeyspaceCommand {}
+
+    /// Removes keys whose deadline has passed.
+    record Expire(int maxKeys) implements KeyspaceCommand {}
+
+    /// @param isAutomatic whether this sets the limit that holds while the operator's is 0
+    record SetLimit(boolean isAutomatic, long bytes) implements KeyspaceCommand {}
+
+    record SetPolicy(String namespace, int database, EvictionPolicy policy)
+            implements KeyspaceCommand {}
+
+    record SetNotifyFlags(String namespace, int flags) implements KeyspaceCommand {}
+
+    record RemoveNamespace(String namespace) implements KeyspaceCommand {}
+
+    /// A step of the comparison of replicas. It changes no state.
+    sealed interface Verification extends KeyspaceCommand {}
+
+    /// Asks each replica for its digest at this point of the log.
+    ///
+    /// @param isFull whether to hash the whole state, rather than report the running digest
+    /// @param tieBreaker the node that is right if no digest has a majority
+    record Checkpoint(long id, boolean isFull, int tieBreaker) implements Verification {}
+
+    record DigestReport(long checkpoint, int node, long digest) implements Verification {}
+
+    /// Asks the leader to take a snapshot, for a replica that has diverged.
+    record RequestSnapshot() implements Verification {}
+}

@@ -1,0 +1,194 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.keyspace.api.BlockingWait;
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.KeyspaceEvent;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.state.AppliedEffects;
+import io.mainstay.keyspace.state.DatabaseId;
+import io.mainstay.keyspace.state.KeyspaceState;
+import io.mainstay.keyspace.view.Keyspace;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/// This node's clients that wait in a blocking command. Thread-safe.
+///
+/// A waiter is not replicated. When one of its keys is ready it is *woken*, and its session runs the
+/// command again; a client of another node may have been faster. The commands are first tried on the
+/// view, oldest first, so that one element wakes one waiter.
+final class BlockedClients {
+    private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(36_500);
+
+    private record Key(DatabaseId database, Bytes name) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            int order = database.compareTo(other.database);
+            return order != 0 ? order : name.compareTo(other.name);
+        }
+    }
+
+    static final class Waiter {
+        final BlockingWait condition;
+        private final DatabaseId database;
+        private final List<Key> keys;
+        private final Reply timeoutReply;
+        private final Runnable onChange;
+        private long deadline;
+        private long number;
+
+        volatile boolean isWoken;
+
+        /// The reply that ends the wait, unless a retry in flight succeeds.
+        volatile @Nullable Reply finalReply;
+
+        /// @param onChange runs on any thread when the waiter is woken or ended; must not block
+        Waiter(DatabaseId database, BlockingWait condition, Reply timeoutReply, Runnable onChange) {
+            this.database = database;
+            this.condition = condition;
+            this.keys = condition.keys().stream().map(name -> new Key(database, name)).toList();
+            this.timeoutReply = timeoutReply;
+            this.onChange = onChange;
+        }
+
+        /// @param error null for a timeout
+        void end(@Nullable Reply error) {
+            finalReply = error == null ? timeoutReply : error;
+            onChange.run();
+        }
+    }
+
+    private final Clock clock;
+    private final long startNanos;
+    private final Map<Key, Set<Waiter>> byKey = new TreeMap<>();
+    private final TreeSet<Waiter> byDeadline =
+            new TreeSet<>(
+                    Comparator.<Waiter>comparingLong(waiter -> waiter.deadline)
+                            .thenComparingLong(waiter -> waiter.number));
+    private long lastNumber;
+
+    BlockedClients(Clock clock) {
+        this.clock = clock;
+        this.startNanos = clock.nanoTime();
+    }
+
+    synchronized int size() {
+        return byDeadline.size();
+    }
+
+    synchronized void add(KeyspaceReplica replica, Waiter waiter) {
+        long timeoutMs = waiter.condition.timeoutMs();
+        waiter.number = ++lastNumber;
+        waiter.deadline =
+                timeoutMs == 0 || timeoutMs > MAX_TIMEOUT_MS
+                        ? Long.MAX_VALUE
+                        : clock.nanoTime() - startNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        byDeadline.add(waiter);
+        waiter.keys.forEach(
+                key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter));
+        // A key may have become ready since the command ran.
+        KeyspaceState view = replica.view();
+        if (replica.preview(view.keyspace(), waiter.database, false, view.timeMs())
+                .isReady(waiter.condition)) {
+            wake(replica, waiter.keys);
+        }
+    }
+
+    /// Lets a waiter whose retry found nothing wait again, in its old position.
+    synchronized void suspend(KeyspaceReplica replica, Waiter waiter) {
+        waiter.isWoken = false;
+        wakeSuccessors(replica, waiter);
+    }
+
+    synchronized void remove(KeyspaceReplica replica, Waiter waiter) {
+        byDeadline.remove(waiter);
+        for (Key key : waiter.keys) {
+            Set<Waiter> waiters = byKey.get(key);
+            if (waiters != null && waiters.remove(waiter) && waiters.isEmpty()) {
+                byKey.remove(key);
+            }
+        }
+        if (waiter.isWoken) {
+            wakeSuccessors(replica, waiter);
+        }
+    }
+
+    /// Offers what a woken waiter has left to the others. The last woken waiter of a key does it for all.
+    private void wakeSuccessors(KeyspaceReplica replica, Waiter finished) {
+        wake(
+                replica,
+                finished.keys.stream()
+                        .filter(key -> waitersOf(key).stream().noneMatch(waiter -> waiter.isWoken))
+                        .toList());
+    }
+
+    private Set<Waiter> waitersOf(Key key) {
+        return byKey.getOrDefault(key, Set.of());
+    }
+
+    synchronized void onApplied(KeyspaceReplica replica, AppliedEffects effects) {
+        if (byKey.isEmpty()) {
+            return;
+        }
+        boolean mayAffectAll =
+                effects.hasSkippedEntries() || !effects.overflowedNamespaces().isEmpty();
+        Set<Key> ready = new TreeSet<>();
+        for (KeyspaceEvent event : effects.events()) {
+            if (event
+                    instanceof KeyspaceEvent.KeyReady(String namespace, int database, Bytes name)) {
+                ready.add(new Key(new DatabaseId(namespace, database), name));
+            }
+            mayAffectAll |= event instanceof KeyspaceEvent.DatabaseReplaced;
+        }
+        wake(replica, mayAffectAll ? byKey.keySet() : ready);
+    }
+
+    private void wake(KeyspaceReplica replica, Collection<Key> keys) {
+        Set<Waiter> candidates = new TreeSet<>(Comparator.comparingLong(waiter -> waiter.number));
+        keys.forEach(key -> candidates.addAll(waitersOf(key)));
+        KeyspaceState view = replica.view();
+        Keyspace remaining = view.keyspace();
+        long steps = 0;
+        for (Waiter waiter : candidates) {
+            Execution trial = replica.preview(remaining, waiter.database, false, view.timeMs());
+            if (!trial.isReady(waiter.condition)) {
+                continue;
+            }
+            // Beyond one budget for all trials, a needless retry is cheaper.
+            if (steps < Budget.MAX_STEPS) {
+                trial.execute(waiter.condition.retry());
+                remaining = trial.keyspace();
+                steps += Budget.MAX_STEPS - trial.budget().remaining();
+            }
+            if (!waiter.isWoken && trial.blockingWait() == null) {
+                waiter.isWoken = true;
+                waiter.onChange.run();
+            }
+        }
+    }
+
+    synchronized void expire() {
+        while (!byDeadline.isEmpty()
+                && byDeadline.first().deadline <= clock.nanoTime() - startNanos) {
+            byDeadline.removeFirst().end(null);
+        }
+    }
+
+    synchronized void failAll(Reply error) {
+        while (!byDeadline.isEmpty()) {
+            byDeadline.removeFirst().end(error);
+        }
+    }
+}

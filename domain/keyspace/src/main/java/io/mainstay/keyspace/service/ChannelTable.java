@@ -1,0 +1,163 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.GlobPattern;
+import io.mainstay.keyspace.api.KeyspaceEvent;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.SubscriptionKind;
+import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.rules.ExecutionAbortedException;
+import io.mainstay.keyspace.state.AppliedEffects;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// This node's subscribers, by namespace and channel. A subscriber gets every message in log order, or
+/// is notified that it has missed some. Thread-safe.
+final class ChannelTable {
+    private static final int SUBSCRIPTION_BYTES = 320;
+
+    /// Each message is compared with every pattern of its namespace.
+    private static final int MAX_PATTERNS = 10_000;
+
+    private static final long MAX_MATCH_STEPS = 5_000_000;
+
+    private record Section(String namespace, SubscriptionKind kind) {}
+
+    private final Map<Section, Map<Bytes, Set<ChannelSubscriber>>> sections = new LinkedHashMap<>();
+    private final HeapShare heap;
+
+    ChannelTable(HeapShare heap) {
+        this.heap = heap;
+    }
+
+    private Map<Bytes, Set<ChannelSubscriber>> section(String namespace, SubscriptionKind kind) {
+        return sections.getOrDefault(new Section(namespace, kind), Map.of());
+    }
+
+    synchronized boolean add(ChannelSubscriber subscriber, SubscriptionKind kind, Bytes name) {
+        var present = section(subscriber.namespace, kind);
+        if (heap.isFull()
+                || (kind == SubscriptionKind.PATTERN
+                        && present.size() >= MAX_PATTERNS
+                        && !present.containsKey(name))) {
+            return false;
+        }
+        heap.add(bytesOf(name));
+        return sections.computeIfAbsent(
+                        new Section(subscriber.namespace, kind), _ -> new LinkedHashMap<>())
+                .computeIfAbsent(name, _ -> new LinkedHashSet<>())
+                .add(subscriber);
+    }
+
+    synchronized void remove(ChannelSubscriber subscriber, SubscriptionKind kind, Bytes name) {
+        heap.release(bytesOf(name));
+        var present = section(subscriber.namespace, kind);
+        present.computeIfPresent(
+                name,
+                (_, subscribers) ->
+                        subscribers.remove(subscriber) && subscribers.isEmpty()
+                                ? null
+                                : subscribers);
+        if (present.isEmpty()) {
+            sections.remove(new Section(subscriber.namespace, kind));
+        }
+    }
+
+    private static long bytesOf(Bytes name) {
+        return (long) SUBSCRIPTION_BYTES + name.array().length;
+    }
+
+    synchronized Map<String, Integer> counts(String namespace, SubscriptionKind kind) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        section(namespace, kind)
+                .forEach((name, subscribers) -> counts.put(name.toString(), subscribers.size()));
+        return counts;
+    }
+
+    private record Match(SubscriptionKind kind, Bytes name, Set<ChannelSubscriber> subscribers) {}
+
+    private List<Match> matches(String namespace, Bytes channel, boolean isSharded) {
+        List<Match> matches = new ArrayList<>();
+        SubscriptionKind kind =
+                isSharded ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
+        matches.add(
+                new Match(kind, channel, section(namespace, kind).getOrDefault(channel, Set.of())));
+        if (isSharded) {
+            return matches;
+        }
+        Budget budget = new Budget(MAX_MATCH_STEPS);
+        for (var pattern : section(namespace, SubscriptionKind.PATTERN).entrySet()) {
+            try {
+                if (GlobPattern.matches(
+                        pattern.getKey().array(), channel.array(), budget::charge)) {
+                    matches.add(
+                            new Match(
+                                    SubscriptionKind.PATTERN,
+                                    pattern.getKey(),
+                                    pattern.getValue()));
+                }
+            } catch (ExecutionAbortedException _) {
+                pattern.getValue()
+                        .forEach(
+                                subscriber ->
+                                        subscriber.onLost(
+                                                "matching the namespace's patterns against a channel took too many steps"));
+            }
+        }
+        return matches;
+    }
+
+    /// Replaces the reply of `PUBLISH` with the number of this node's receivers.
+    Reply resolve(String namespace, Reply reply) {
+        if (!(reply instanceof Reply.ReceiverCount(Bytes channel, boolean isSharded))) {
+            return reply;
+        }
+        synchronized (this) {
+            return Reply.of(
+                    matches(namespace, channel, isSharded).stream()
+                            .mapToInt(match -> match.subscribers.size())
+                            .sum());
+        }
+    }
+
+    synchronized void onApplied(AppliedEffects effects) {
+        if (sections.isEmpty()) {
+            return;
+        }
+        if (effects.hasSkippedEntries()) {
+            dropSubscribers(_ -> true, "this node has caught up from a snapshot");
+        }
+        for (KeyspaceEvent event : effects.events()) {
+            if (event instanceof KeyspaceEvent.Message message) {
+                for (Match match :
+                        matches(message.namespace(), message.channel(), message.isSharded())) {
+                    var delivery = new ChannelSubscriber.Delivery(match.kind, match.name, message);
+                    match.subscribers.forEach(subscriber -> subscriber.offer(delivery));
+                }
+            }
+        }
+        if (!effects.overflowedNamespaces().isEmpty()) {
+            dropSubscribers(
+                    effects.overflowedNamespaces()::contains,
+                    "the messages that were published at once exceed their share of the heap");
+        }
+    }
+
+    synchronized void dropSubscribers(Predicate<String> namespaces, String reason) {
+        sections.forEach(
+                (section, byName) -> {
+                    if (namespaces.test(section.namespace)) {
+                        byName.values()
+                                .forEach(
+                                        subscribers ->
+                                                subscribers.forEach(each -> each.onLost(reason)));
+                    }
+                });
+    }
+}

@@ -1,0 +1,419 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.CommandFlag;
+import io.mainstay.keyspace.api.CommandSpec;
+import io.mainstay.keyspace.api.KeyspaceSession;
+import io.mainstay.keyspace.api.NotifyFlags;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.api.SubscriptionKind;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommand.Invocation;
+import io.mainstay.keyspace.command.KeyspaceCommand.WatchedKey;
+import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.service.SessionOperation.Kind;
+import io.mainstay.keyspace.state.CommandOutcome;
+import io.mainstay.keyspace.state.DatabaseId;
+import io.mainstay.keyspace.state.KeyspaceState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/// Implements [KeyspaceSession]: turns commands and transactions into the operations of a
+/// [SessionPipeline].
+final class ClientSession implements KeyspaceSession {
+    private static final Reply QUEUED = new Reply.Status("QUEUED");
+    private static final CommandOutcome OK = CommandOutcome.of(Reply.OK);
+
+    /// Each session may hold this much even while the node's buffers are full.
+    private static final int GUARANTEED_BYTES = 4 << 10;
+
+    private static final int LOCAL_COMMAND_BYTES = 1 << 10;
+
+    /// These need neither keys nor a quorum.
+    private static final Set<String> LOCAL_COMMANDS = Set.of("ping", "echo", "select");
+
+    private static final Set<String> TRANSACTION_COMMANDS =
+            Set.of("multi", "exec", "discard", "watch", "unwatch");
+
+    private final KeyspaceNode node;
+    private final String namespace;
+    private final SessionPipeline pipeline;
+    private final ChannelSubscriber subscriber;
+    private PendingTransaction transaction = new PendingTransaction();
+    private boolean isReadOnly;
+    private boolean isResp3;
+
+    ClientSession(KeyspaceNode node, String namespace, Executor loop, Listener listener) {
+        this.node = node;
+        this.namespace = namespace;
+        this.pipeline = new SessionPipeline(node, namespace, loop, listener);
+        this.subscriber =
+                new ChannelSubscriber(namespace, node.channels, pipeline::runOnLoop, listener);
+    }
+
+    @Override
+    public void execute(byte[][] arguments, Consumer<Reply> done) {
+        if (pipeline.isClosed()) {
+            return;
+        }
+        CommandSpec spec = RedisCommands.find(arguments);
+        long bytes = SessionOperation.bytesOf(arguments);
+        if (spec == null) {
+            controlTransaction(arguments, done);
+        } else if (isReadOnly && (spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.PUBSUB))) {
+            reject(noPermission(spec.name()), done);
+        } else if (transaction.isOpen) {
+            if (reserve(bytes, done)) {
+                transaction.add(spec, arguments);
+                reply(QUEUED, done);
+            }
+        } else if (bytes > GUARANTEED_BYTES && node.buffers.isFull()) {
+            reply(ClusterErrors.NO_BUFFER, done);
+        } else if (LOCAL_COMMANDS.contains(spec.name())) {
+            addStep(Kind.LOCAL, bytes, database -> runWithoutKeys(database, arguments), done);
+        } else {
+            var operation =
+                    new SessionOperation(spec.isRead() ? Kind.READ : Kind.WRITE, bytes, done);
+            boolean resp3 = isResp3;
+            boolean readOnly = isReadOnly;
+            operation.command =
+                    database ->
+                            new Execute(
+                                    namespace,
+                                    database,
+                                    resp3,
+                                    readOnly,
+                                    node.host.quotaBytes(namespace),
+                                    false,
+                                    List.of(),
+                                    List.of(Invocation.of(arguments)));
+            operation.mayBlock = spec.has(CommandFlag.BLOCKING);
+            operation.isFence = operation.mayBlock;
+            operation.isCheap = spec.has(CommandFlag.FAST);
+            operation.mayUseDiskReserve = SessionOperation.addsNoData(spec);
+            pipeline.add(operation);
+        }
+    }
+
+    private static Reply noPermission(String command) {
+        return new Reply.Failure(
+                "NOPERM this user has no permissions to run the '" + command + "' command");
+    }
+
+    private CommandOutcome runWithoutKeys(int database, byte[][] arguments) {
+        Execution execution =
+                new Execution(
+                        KeyspaceState.INITIAL.keyspace(),
+                        namespace,
+                        database,
+                        false,
+                        0,
+                        0,
+                        Long.MAX_VALUE,
+                        new Budget(Budget.MAX_STEPS));
+        Reply reply = execution.execute(arguments);
+        return new CommandOutcome(reply, execution.database(), null);
+    }
+
+    private void controlTransaction(byte[][] arguments, Consumer<Reply> done) {
+        String name = Bytes.latin1(arguments[0]).toLowerCase(Locale.ROOT);
+        if (!TRANSACTION_COMMANDS.contains(name)) {
+            reject(RedisCommands.rejection(arguments), done);
+        } else if (name.equals("watch") != (arguments.length > 1)) {
+            reject(
+                    new Reply.Failure("ERR wrong number of arguments for '" + name + "' command"),
+                    done);
+        } else if (transaction.isOpen) {
+            switch (name) {
+                case "exec" -> exec(done);
+                case "discard" -> discard(done);
+                case "unwatch" -> executeLocal(() -> Reply.OK, done);
+                default ->
+                        reject(
+                                new Reply.Failure(
+                                        "ERR Command '"
+                                                + name
+                                                + "' not allowed inside a transaction"),
+                                done);
+            }
+        } else {
+            switch (name) {
+                case "multi" -> {
+                    transaction.isOpen = true;
+                    reply(Reply.OK, done);
+                }
+                case "watch" -> watch(arguments, done);
+                case "unwatch" -> discard(done);
+                default ->
+                        reply(
+                                new Reply.Failure(
+                                        "ERR " + name.toUpperCase(Locale.ROOT) + " without MULTI"),
+                                done);
+            }
+        }
+    }
+
+    /// Adds bytes to the transaction, or rejects the command and returns false.
+    private boolean reserve(long bytes, Consumer<Reply> done) {
+        long total = transaction.bytes + bytes;
+        if (total > LargeCommands.MAX_BYTES) {
+            reject(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES), done);
+            return false;
+        }
+        if (pipeline.isClosed() || (total > GUARANTEED_BYTES && node.buffers.isFull())) {
+            reject(ClusterErrors.NO_BUFFER, done);
+            return false;
+        }
+        transaction.bytes = total;
+        node.buffers.add(bytes);
+        return true;
+    }
+
+    private PendingTransaction takeTransaction() {
+        PendingTransaction taken = transaction;
+        transaction = new PendingTransaction();
+        node.buffers.release(taken.bytes);
+        return taken;
+    }
+
+    private void discard(Consumer<Reply> done) {
+        takeTransaction();
+        reply(Reply.OK, done);
+    }
+
+    private void watch(byte[][] arguments, Consumer<Reply> done) {
+        PendingTransaction owner = transaction;
+        owner.missingWatches++;
+        long bytes = SessionOperation.bytesOf(arguments);
+        if (reserve(bytes, done)) {
+            addStep(
+                    Kind.LOCAL_READ,
+                    bytes,
+                    database -> {
+                        KeyspaceState view = node.view();
+                        Execution execution =
+                                node.replica()
+                                        .preview(
+                                                view.keyspace(),
+                                                new DatabaseId(namespace, database),
+                                                false,
+                                                view.timeMs());
+                        for (int i = 1; i < arguments.length; i++) {
+                            owner.watched.add(
+                                    new WatchedKey(
+                                            database,
+                                            arguments[i],
+                                            execution.watch(database, arguments[i])));
+                        }
+                        owner.missingWatches--;
+                        return OK;
+                    },
+                    done);
+        }
+    }
+
+    private void exec(Consumer<Reply> done) {
+        PendingTransaction queued = takeTransaction();
+        // Watches are judged by the time of the log.
+        boolean isRead =
+                queued.specs.stream().allMatch(CommandSpec::isRead)
+                        && queued.watched.isEmpty()
+                        && queued.missingWatches == 0;
+        if (queued.hasFailed) {
+            reply(
+                    new Reply.Failure(
+                            "EXECABORT Transaction discarded because of previous errors."),
+                    done);
+
+        } else {
+            var operation =
+                    new SessionOperation(
+                            isRead ? Kind.READ : Kind.WRITE,
+                            queued.bytes,
+                            reply ->
+                                    done.accept(
+                                            queued.complete(
+                                                    reply,
+                                                    item ->
+                                                            node.channels.resolve(
+                                                                    namespace, item))));
+            boolean resp3 = isResp3;
+            boolean readOnly = isReadOnly;
+            operation.command =
+                    database ->
+                            new Execute(
+                                    namespace,
+                                    database,
+                                    resp3,
+                                    readOnly,
+                                    node.host.quotaBytes(namespace),
+                                    true,
+                                    queued.watched,
+                                    queued.missingWatches > 0 ? List.of() : queued.invocations);
+            operation.isFence =
+                    queued.specs.stream().anyMatch(spec -> spec.name().equals("select"));
+            operation.mayUseDiskReserve =
+                    queued.specs.stream().allMatch(SessionOperation::addsNoData);
+            pipeline.add(operation);
+        }
+    }
+
+    private void addStep(
+            Kind kind, long bytes, IntFunction<CommandOutcome> step, Consumer<Reply> done) {
+        var operation = new SessionOperation(kind, bytes, done);
+        operation.step = step;
+        pipeline.add(operation);
+    }
+
+    private void reply(Reply reply, Consumer<Reply> done) {
+        var operation = new SessionOperation(Kind.LOCAL, 0, done);
+        operation.outcome = CommandOutcome.of(reply);
+        pipeline.add(operation);
+    }
+
+    @Override
+    public void executeLocal(Supplier<Reply> command, Consumer<Reply> done) {
+        if (!transaction.isOpen) {
+            inOrder(() -> done.accept(command.get()));
+        } else if (reserve(LOCAL_COMMAND_BYTES, done)) {
+            transaction.addLocal(command);
+            reply(QUEUED, done);
+        }
+    }
+
+    @Override
+    public void reject(Reply error, Consumer<Reply> done) {
+        transaction.hasFailed |= transaction.isOpen;
+        reply(error, done);
+    }
+
+    @Override
+    public void inOrder(Runnable step) {
+        addStep(Kind.LOCAL, 0, _ -> OK, _ -> step.run());
+    }
+
+    @Override
+    public void whenCurrent(Runnable step, Consumer<Reply> failed) {
+        addStep(
+                Kind.LOCAL_READ,
+                0,
+                _ -> OK,
+                reply -> {
+                    if (reply instanceof Reply.Failure) {
+                        failed.accept(reply);
+                    } else {
+                        step.run();
+                    }
+                });
+    }
+
+    @Override
+    public String keyspaceEvents() {
+        return NotifyFlags.format(node.view().keyspace().namespace(namespace).notifyFlags());
+    }
+
+    @Override
+    public void setKeyspaceEvents(String flags, Consumer<Reply> done) {
+        int parsed = NotifyFlags.parse(flags);
+        if (isReadOnly) {
+            reject(noPermission("config|set"), done);
+        } else if (transaction.isOpen) {
+            reject(
+                    new Reply.Failure("ERR Command 'config|set' not allowed inside a transaction"),
+                    done);
+        } else if (parsed < 0) {
+            reply(
+                    new Reply.Failure(
+                            "ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid event class character. Use 'Ag$lshzxeKEtn'."),
+                    done);
+        } else {
+            var operation = new SessionOperation(Kind.WRITE, 0, done);
+            operation.command = _ -> new KeyspaceCommand.SetNotifyFlags(namespace, parsed);
+            pipeline.add(operation);
+        }
+    }
+
+    @Override
+    public boolean subscribe(SubscriptionKind kind, byte[] name) {
+        return subscriber.subscribe(kind, new Bytes(name));
+    }
+
+    @Override
+    public void unsubscribe(SubscriptionKind kind, byte[] name) {
+        subscriber.unsubscribe(kind, new Bytes(name));
+    }
+
+    @Override
+    public List<byte[]> subscriptions(SubscriptionKind kind) {
+        return subscriber.names(kind).stream().map(Bytes::array).toList();
+    }
+
+    @Override
+    public int subscriptionCount(SubscriptionKind kind) {
+        return subscriber.names(kind).size();
+    }
+
+    @Override
+    public void setReadOnly(boolean isReadOnly) {
+        this.isReadOnly = isReadOnly;
+    }
+
+    @Override
+    public void setResp3(boolean isResp3) {
+        this.isResp3 = isResp3;
+    }
+
+    @Override
+    public int database() {
+        return pipeline.database();
+    }
+
+    @Override
+    public boolean isInTransaction() {
+        return transaction.isOpen;
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return pipeline.isBlocked();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return pipeline.isIdle();
+    }
+
+    @Override
+    public boolean unblock(@Nullable Reply error) {
+        return pipeline.unblock(error);
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        return pipeline.hasCapacity();
+    }
+
+    @Override
+    public void resume() {
+        pipeline.advance();
+    }
+
+    @Override
+    public void close() {
+        takeTransaction();
+        subscriber.close();
+        pipeline.close();
+    }
+}

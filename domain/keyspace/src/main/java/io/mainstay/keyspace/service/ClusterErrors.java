@@ -1,0 +1,55 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.state.CommandOutcome;
+
+/// The error replies for failures of the cluster.
+final class ClusterErrors implements CommandBatcher.FailureReplyFactory<CommandOutcome> {
+    static final Reply NO_QUORUM =
+            tryAgain(
+                    "this node cannot reach a majority of the cluster; retry, or use another node");
+    static final Reply DIVERGED =
+            tryAgain(
+                    "this node's keys differ from the other replicas and are being repaired; use another node");
+    static final Reply NOT_FINALIZED =
+            new Reply.Failure(
+                    "ERR Redis commands are unavailable until the upgrade is complete: run 'mainstay cluster finalize'");
+    static final Reply NO_BUFFER =
+            new Reply.Failure(
+                    "OOM the pending commands, transactions and watches of this node's clients fill their share of the heap");
+
+    private static final String DISK_FULL = "MISCONF ";
+
+    private static Reply tryAgain(String message) {
+        return new Reply.Failure("TRYAGAIN " + message);
+    }
+
+    static Reply tooLarge(int maxBytes) {
+        return new Reply.Failure(
+                "ERR the command or transaction exceeds the limit of " + maxBytes + " bytes");
+    }
+
+    /// Whether a write was rejected for lack of disk space. A script's own error never matches.
+    static boolean isDiskFull(CommandOutcome outcome) {
+        return outcome.database() < 0
+                && outcome.reply() instanceof Reply.Failure(String message)
+                && message.startsWith(DISK_FULL);
+    }
+
+    @Override
+    public CommandOutcome rejected(ProposalOutcome.Rejected rejected) {
+        return CommandOutcome.of(
+                rejected.reason() == ProposalOutcome.Reason.DISK_FULL
+                        ? new Reply.Failure(DISK_FULL + rejected.message())
+                        : tryAgain(rejected.message()));
+    }
+
+    @Override
+    public CommandOutcome unknown(String message) {
+        return CommandOutcome.of(
+                new Reply.Failure(
+                        "UNKNOWN the command may or may not have been applied: " + message));
+    }
+}

@@ -1,0 +1,38 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.platform.Platform;
+
+import java.util.concurrent.CompletableFuture;
+
+/// The node that a [KeyspaceNode] runs on, real or simulated. Thread-safe.
+interface KeyspaceHost {
+    Platform platform();
+
+    PeerRpc rpc();
+
+    long heapBytes();
+
+    long quotaBytes(String namespace);
+
+    /// Returns a random number that clients cannot predict.
+    long newSecret();
+
+    /// Whether all nodes understand the keyspace.
+    boolean isFinalized();
+
+    /// Tries to create the raft group if it does not exist.
+    void requestGroup();
+
+    /// Finds out, linearizably, whether the raft group exists.
+    CompletableFuture<Boolean> groupExists();
+
+    /// Returns the group that stands in for the keyspace's until that exists.
+    RaftGroup meta();
+
+    /// Gives up the leadership of the keyspace.
+    void resign();
+
+    void runInBackground(Runnable task);
+}

@@ -1,0 +1,102 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.RpcResponses;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.Result;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.KeyspaceCommandCodec;
+import io.mainstay.keyspace.state.CommandOutcome;
+import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.keyspace.state.KeyspaceState;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// The leader's work in one term: it initializes the keyspace, removes expired keys, and adapts the
+/// automatic memory limit to the smallest heap. Thread-safe.
+final class KeyspaceLeader {
+    /// Returns a node's max heap in bytes.
+    static final RpcMethod<Boolean, Long> HEAP =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.KEYSPACE_HEAP,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.Codec.FLAG,
+                    RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
+
+    /// A replica holds two states while it writes or installs a snapshot.
+    static final int HEAP_PER_AUTOMATIC_LIMIT = 4;
+
+    private static final int MIN_EXPIRED_KEYS = 1_000;
+    private static final int MAX_EXPIRED_KEYS = 8_000;
+    private static final Duration LIMIT_INTERVAL = Duration.ofSeconds(10);
+
+    private final Replica<KeyspaceMachine, CommandOutcome> replica;
+    private final KeyspaceHost host;
+    private final AtomicBoolean isWriting = new AtomicBoolean();
+
+    private KeyspaceLeader(Replica<KeyspaceMachine, CommandOutcome> replica, KeyspaceHost host) {
+        this.replica = replica;
+        this.host = host;
+    }
+
+    static AutoCloseable start(
+            LeaderContext<KeyspaceMachine, CommandOutcome> term, KeyspaceHost host) {
+        KeyspaceLeader leader = new KeyspaceLeader(term.replica(), host);
+        leader.maintain(MIN_EXPIRED_KEYS);
+        term.every(ServiceRuntime.TICK, () -> leader.maintain(MIN_EXPIRED_KEYS));
+        term.every(LIMIT_INTERVAL, () -> host.rpc().callAll(HEAP, true, leader::adaptLimit));
+        return LeaderContext.NOTHING_TO_CLOSE;
+    }
+
+    private void maintain(int maxKeys) {
+        KeyspaceState view = replica.machine().view();
+        boolean isDue =
+                !view.isInitialized()
+                        || view.keyspace().nextDeadlineMs() < replica.group().timeMs();
+        if (!isDue || isWriting.getAndSet(true)) {
+            return;
+        }
+        write(
+                view.isInitialized()
+                        ? new KeyspaceCommand.Expire(maxKeys)
+                        : new KeyspaceCommand.Initialize(
+                                host.newSecret(),
+                                host.newSecret(),
+                                host.heapBytes() / HEAP_PER_AUTOMATIC_LIMIT),
+                result -> {
+                    isWriting.set(false);
+                    // Only a backlog is worth another entry before the next tick.
+                    if (result instanceof Result.Applied
+                            && replica.machine().view().keyspace().nextDeadlineMs()
+                                    < view.timeMs()) {
+                        maintain(Math.min(2 * maxKeys, MAX_EXPIRED_KEYS));
+                    }
+                });
+    }
+
+    /// Raises the limit only if every node has responded.
+    private void adaptLimit(RpcResponses<Long> heaps) {
+        KeyspaceState view = replica.machine().view();
+        long limit = Collections.min(heaps.byNode().values()) / HEAP_PER_AUTOMATIC_LIMIT;
+        long current = view.memory().automaticBytes();
+        if (view.isInitialized()
+                && (limit < current || (limit > current && heaps.unresponsive().isEmpty()))) {
+            write(new KeyspaceCommand.SetLimit(true, limit), _ -> {});
+        }
+    }
+
+    private void write(KeyspaceCommand command, Consumer<Result<CommandOutcome>> done) {
+        replica.writeAsLeader(
+                new EncodedCommand(
+                        KeyspaceCommandCodec.LEVEL, KeyspaceCommandCodec.encode(command), true),
+                done);
+    }
+}

@@ -1,0 +1,127 @@
+package io.mainstay.keyspace.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommandCodec;
+import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.state.CommandOutcome;
+import io.mainstay.keyspace.state.DatabaseId;
+import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.keyspace.state.KeyspaceState;
+import io.mainstay.keyspace.view.Keyspace;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/// Writes and reads through this node's replica of the keyspace. Thread-safe.
+final class KeyspaceReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyspaceReplica.class);
+    private static final long MAX_PENDING_BYTES = 32L << 20;
+
+    /// Roughly half a minute of scripts.
+    private static final long MAX_REPLAY_STEPS = 2_000_000_000L;
+
+    private static final int REPLAY_STEPS_PER_STATE_BYTE = 20;
+
+    final RaftGroup group;
+    final LongAdder hits = new LongAdder();
+    final LongAdder misses = new LongAdder();
+    final KeyspaceMachine machine;
+    private final Clock clock;
+    private final CommandBatcher<CommandOutcome> batcher;
+
+    /// Confined to the apply thread.
+    private long replaySteps;
+
+    KeyspaceReplica(RaftGroup group, KeyspaceMachine machine, Clock clock) {
+        this.group = group;
+        this.machine = machine;
+        this.clock = clock;
+        this.batcher =
+                new CommandBatcher<>(
+                        group, MachineId.KEYSPACE, MAX_PENDING_BYTES, new ClusterErrors());
+    }
+
+    KeyspaceState view() {
+        return machine.view();
+    }
+
+    /// See [CommandBatcher#hasCapacity].
+    boolean hasCapacity(Runnable onCapacity) {
+        return batcher.hasCapacity(onCapacity);
+    }
+
+    /// Calls `done` once, on any thread.
+    void write(
+            CommandBatcher.Chain chain,
+            KeyspaceCommand command,
+            boolean mayUseDiskReserve,
+            Consumer<CommandOutcome> done) {
+        ByteBuffer bytes = KeyspaceCommandCodec.encode(command);
+        if (bytes.remaining() > LargeCommands.MAX_BYTES) {
+            done.accept(CommandOutcome.of(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES)));
+        } else {
+            batcher.submit(chain, KeyspaceCommandCodec.LEVEL, bytes, mayUseDiskReserve, done);
+        }
+    }
+
+    /// Runs a read on the view. The caller has passed the read barrier.
+    ///
+    /// @return null if it must go through the log. It has met a key that has expired by this node's
+    ///     clock alone, and a later read on another node could still find that key
+    @Nullable CommandOutcome read(Execute command) {
+        KeyspaceState view = view();
+        Execution execution =
+                preview(
+                        view.keyspace(),
+                        new DatabaseId(command.namespace(), command.database()),
+                        command.isResp3(),
+                        Math.max(view.timeMs(), group.timeMs()));
+        CommandOutcome outcome = CommandOutcome.run(command, execution);
+        hits.add(execution.hits());
+        misses.add(execution.misses());
+        RuntimeException error = execution.internalError();
+        if (error != null) {
+            logInternalError(error);
+        }
+        return execution.latestExpiredDeadlineMs() >= view.timeMs() ? null : outcome;
+    }
+
+    /// Starts an execution whose changes are discarded.
+    Execution preview(Keyspace keyspace, DatabaseId database, boolean isResp3, long timeMs) {
+        return new Execution(
+                keyspace,
+                database.namespace(),
+                database.number(),
+                isResp3,
+                timeMs,
+                clock.nanoTime(),
+                Long.MAX_VALUE,
+                new Budget(Budget.MAX_STEPS));
+    }
+
+    /// Requests a snapshot after much work. A short log of slow scripts would otherwise delay a restart.
+    void limitReplayTime(long appliedSteps) {
+        replaySteps += appliedSteps;
+        if (replaySteps
+                > MAX_REPLAY_STEPS + REPLAY_STEPS_PER_STATE_BYTE * view().keyspace().usedBytes()) {
+            replaySteps = 0;
+            group.requestSnapshot();
+        }
+    }
+
+    static void logInternalError(RuntimeException error) {
+        LOG.error("A Redis command failed and had no effect; please report this", error);
+    }
+}

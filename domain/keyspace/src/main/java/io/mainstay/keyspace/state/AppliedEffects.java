@@ -1,0 +1,118 @@
+package io.mainstay.keyspace.state;
+
+import io.mainstay.keyspace.api.KeyspaceEvent;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.command.KeyspaceCommand.Verification;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.rules.ReplySize;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The effects on one node of the commands between two published views. Confined to the apply thread.
+///
+/// Short commands can produce large replies and messages. These are bounded here, since a log entry
+/// that exhausts the heap would do so on every replica and at every restart.
+public final class AppliedEffects {
+    private static final int BYTES_PER_STEP = 4;
+    private static final int ITEM_BYTES = 64;
+    private static final int SMALL_REPLY_BYTES = 512;
+    private static final Reply DROPPED =
+            new Reply.Failure(
+                    "UNKNOWN the command was applied, but its reply was dropped: the replies of concurrent writes fill their share of the heap");
+
+    /// @param state the state at the command
+    public record VerificationStep(
+            long offset, long timeMs, Verification command, KeyspaceState state) {}
+
+    private final List<KeyspaceEvent> events = new ArrayList<>();
+    private final Set<String> overflowedNamespaces = new TreeSet<>();
+    private final List<VerificationStep> verifications = new ArrayList<>();
+    private final List<RuntimeException> internalErrors = new ArrayList<>();
+    private final long maxBytes;
+    private long eventBytes;
+    private long replyBytes;
+    long expiredKeys;
+    long evictedKeys;
+    private long totalSteps;
+    boolean hasSkippedEntries;
+
+    AppliedEffects(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    void add(Execution execution) {
+        for (KeyspaceEvent event : execution.events()) {
+            if (eventBytes > maxBytes) {
+                overflowedNamespaces.add(event.namespace());
+            } else {
+                events.add(event);
+                eventBytes += ITEM_BYTES + sizeOf(event);
+            }
+        }
+        expiredKeys += execution.expiredKeys();
+        RuntimeException error = execution.internalError();
+        if (error != null && internalErrors.isEmpty()) {
+            internalErrors.add(error);
+        }
+    }
+
+    private static long sizeOf(KeyspaceEvent event) {
+        return switch (event) {
+            case KeyspaceEvent.Message message ->
+                    (long) message.channel().array().length + message.payload().array().length;
+            case KeyspaceEvent.KeyReady ready -> ready.key().array().length;
+            case KeyspaceEvent.DatabaseReplaced _ -> 0;
+        };
+    }
+
+    /// Returns the outcome, or an error in place of a reply for which there is no room.
+    ///
+    /// @param steps the command's cost, which bounds what it allocated; a reply may share stored values
+    CommandOutcome retain(CommandOutcome outcome, long steps) {
+        totalSteps += steps;
+        long bytes = Math.min(ReplySize.of(outcome.reply()), BYTES_PER_STEP * steps);
+        if (bytes > SMALL_REPLY_BYTES && replyBytes > maxBytes) {
+            return new CommandOutcome(DROPPED, outcome.database(), null);
+        }
+        replyBytes += bytes;
+        return outcome;
+    }
+
+    public List<KeyspaceEvent> events() {
+        return events;
+    }
+
+    /// Returns the namespaces of which events were dropped.
+    public Set<String> overflowedNamespaces() {
+        return overflowedNamespaces;
+    }
+
+    public List<VerificationStep> verifications() {
+        return verifications;
+    }
+
+    /// Returns the first bug that a command has hit, if any. That command had no effect.
+    public List<RuntimeException> internalErrors() {
+        return internalErrors;
+    }
+
+    public long totalSteps() {
+        return totalSteps;
+    }
+
+    public long expiredKeys() {
+        return expiredKeys;
+    }
+
+    public long evictedKeys() {
+        return evictedKeys;
+    }
+
+    /// Whether a snapshot has replaced entries, whose events are then unknown.
+    public boolean hasSkippedEntries() {
+        return hasSkippedEntries;
+    }
+}

@@ -1,0 +1,39 @@
+package io.mainstay.keyspace.state;
+
+import io.mainstay.keyspace.api.BlockingWait;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommand.Invocation;
+import io.mainstay.keyspace.command.KeyspaceCommand.WatchedKey;
+import io.mainstay.keyspace.rules.Execution;
+
+import org.jspecify.annotations.Nullable;
+
+/// The result of a command for its session.
+///
+/// @param database the database that is selected afterwards, or -1 if the command did not run
+/// @param blockingWait set if the command blocks; `reply` is then that of its timeout
+public record CommandOutcome(Reply reply, int database, @Nullable BlockingWait blockingWait) {
+
+    public static CommandOutcome of(Reply reply) {
+        return new CommandOutcome(reply, -1, null);
+    }
+
+    /// Runs a command, in the same way at apply and on a view.
+    public static CommandOutcome run(Execute command, Execution execution) {
+        execution.setReadOnly(command.isReadOnly());
+        if (!command.isTransaction()) {
+            Reply reply = execution.execute(command.invocations().getFirst().toArray());
+            return new CommandOutcome(reply, execution.database(), execution.blockingWait());
+        }
+        for (WatchedKey watched : command.watched()) {
+            if (execution.isModifiedSince(watched.database(), watched.key(), watched.version())) {
+                return of(Reply.NULL_ARRAY);
+            }
+        }
+        Reply reply =
+                execution.executeAll(
+                        command.invocations().stream().map(Invocation::toArray).toList());
+        return new CommandOutcome(reply, execution.database(), null);
+    }
+}

@@ -1,0 +1,271 @@
+package io.mainstay.keyspace.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.StoredInput;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommand.Expire;
+import io.mainstay.keyspace.command.KeyspaceCommand.Initialize;
+import io.mainstay.keyspace.command.KeyspaceCommand.RemoveNamespace;
+import io.mainstay.keyspace.command.KeyspaceCommand.SetLimit;
+import io.mainstay.keyspace.command.KeyspaceCommand.SetNotifyFlags;
+import io.mainstay.keyspace.command.KeyspaceCommand.SetPolicy;
+import io.mainstay.keyspace.command.KeyspaceCommand.Verification;
+import io.mainstay.keyspace.command.KeyspaceCommandCodec;
+import io.mainstay.keyspace.rules.Budget;
+import io.mainstay.keyspace.rules.Execution;
+import io.mainstay.keyspace.view.KeyEntry;
+import io.mainstay.keyspace.view.Keyspace;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// The state machine of all keys. Every replica runs every command and script, so their behaviour is
+/// part of the log's format.
+public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, CommandOutcome> {
+    private static final int SNAPSHOT_VERSION = 1;
+    private static final CommandOutcome OK = CommandOutcome.of(Reply.OK);
+
+    private long sequence;
+    private long nowMs;
+    private MemorySettings memory = KeyspaceState.INITIAL.memory();
+    private Keyspace keyspace = KeyspaceState.INITIAL.keyspace();
+
+    private final long maxEffectBytes;
+    private AppliedEffects effects;
+    private long publishedOffset = -1;
+
+    /// Whether no command has followed the last restore.
+    private boolean isJustRestored;
+
+    private volatile KeyspaceState view = KeyspaceState.INITIAL;
+    private volatile Consumer<AppliedEffects> observer = _ -> {};
+
+    /// @param maxEffectBytes see [AppliedEffects]; it has no influence on the state
+    public KeyspaceMachine(long maxEffectBytes) {
+        this.maxEffectBytes = maxEffectBytes;
+        this.effects = new AppliedEffects(maxEffectBytes);
+    }
+
+    /// Returns the last published state. Any thread.
+    public KeyspaceState view() {
+        return view;
+    }
+
+    /// Sets the callback that runs on the apply thread once [#view] includes the effects' commands.
+    public void observe(Consumer<AppliedEffects> newObserver) {
+        observer = newObserver;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.KEYSPACE;
+    }
+
+    @Override
+    public KeyspaceCommand decode(int version, ByteBuffer command) {
+        return KeyspaceCommandCodec.decode(version, command);
+    }
+
+    @Override
+    public Applied<CommandOutcome> apply(long offset, long timeMs, KeyspaceCommand command) {
+        isJustRestored = false;
+        if (!(command instanceof Verification)) {
+            sequence++;
+            nowMs = timeMs;
+        }
+        CommandOutcome outcome = OK;
+        switch (command) {
+            case Execute execute -> outcome = execute(execute);
+            case Initialize initialize -> initialize(initialize);
+            case Expire(int maxKeys) -> expire(maxKeys);
+            case SetLimit(boolean isAutomatic, long bytes) ->
+                    memory = memory.withLimit(isAutomatic, bytes);
+            case SetPolicy(String namespace, int database, EvictionPolicy policy) ->
+                    memory = memory.withPolicy(new DatabaseId(namespace, database), policy);
+            case SetNotifyFlags(String namespace, int flags) -> {
+                Execution execution = beginMaintenance(new DatabaseId(namespace, 0));
+                execution.setNotifyFlags(flags);
+                commit(execution);
+            }
+            case RemoveNamespace(String namespace) -> outcome = removeNamespace(namespace);
+            case Verification verification ->
+                    effects.verifications()
+                            .add(
+                                    new AppliedEffects.VerificationStep(
+                                            offset, timeMs, verification, frozenState()));
+        }
+        if (offset <= publishedOffset) {
+            // A rebuild repeats entries whose effects and replies are delivered.
+            effects = new AppliedEffects(maxEffectBytes);
+            return Applied.of(OK);
+        }
+        return Applied.of(outcome);
+    }
+
+    private void initialize(Initialize command) {
+        if (sequence == 1) {
+            keyspace = Keyspace.empty(command.seed0(), command.seed1());
+            memory = memory.withLimit(true, command.limitBytes());
+        }
+    }
+
+    private CommandOutcome execute(Execute command) {
+        String namespace = command.namespace();
+        long maxBytes = memory.maxBytes();
+        boolean hasQuota = command.quotaBytes() < maxBytes;
+        if (hasQuota) {
+            evictWhile(
+                    () -> keyspace.namespace(namespace).usedBytes() > command.quotaBytes(),
+                    database -> database.namespace().equals(namespace));
+        }
+        evictWhile(() -> keyspace.usedBytes() > memory.maxBytes(), _ -> true);
+        if (hasQuota) {
+            long others = keyspace.usedBytes() - keyspace.namespace(namespace).usedBytes();
+            maxBytes = Math.min(maxBytes, others + command.quotaBytes());
+        }
+        Execution execution =
+                new Execution(
+                        keyspace,
+                        namespace,
+                        command.database(),
+                        command.isResp3(),
+                        nowMs,
+                        randomSeed(),
+                        maxBytes,
+                        new Budget(Budget.MAX_STEPS));
+        CommandOutcome outcome = CommandOutcome.run(command, execution);
+        commit(execution);
+        return effects.retain(outcome, Budget.MAX_STEPS - execution.budget().remaining());
+    }
+
+    private long randomSeed() {
+        return (nowMs << 20) + sequence;
+    }
+
+    private void evictWhile(BooleanSupplier isFull, Predicate<DatabaseId> isEligible) {
+        EvictionSampler sampler = new EvictionSampler(randomSeed());
+        while (isFull.getAsBoolean()) {
+            DatabaseId database = EvictionSampler.chooseDatabase(keyspace, memory, isEligible);
+            if (database == null) {
+                return;
+            }
+            Execution execution = beginMaintenance(database);
+            if (execution.expireDue(1) == 0) {
+                KeyEntry victim =
+                        sampler.chooseKey(database.in(keyspace), memory.policyOf(database));
+                Check.that(
+                        execution.evict(victim.key(), victim.version()),
+                        "a sampled key does not exist");
+                effects.evictedKeys++;
+            }
+            commit(execution);
+        }
+    }
+
+    private void expire(int maxKeys) {
+        List<DatabaseId> due = new ArrayList<>();
+        for (String namespace : keyspace.namespaceNames()) {
+            for (int number = 0; number < RedisCommands.DATABASES; number++) {
+                DatabaseId database = new DatabaseId(namespace, number);
+                if (database.in(keyspace).nextDeadlineMs() < nowMs) {
+                    due.add(database);
+                }
+            }
+        }
+        for (DatabaseId database : due) {
+            Execution execution = beginMaintenance(database);
+            execution.expireDue(Math.ceilDiv(maxKeys, due.size()));
+            commit(execution);
+        }
+    }
+
+    private CommandOutcome removeNamespace(String namespace) {
+        long keys = 0;
+        for (int number = 0; number < RedisCommands.DATABASES; number++) {
+            keys += keyspace.namespace(namespace).database(number).size();
+        }
+        if (keys > 0) {
+            return CommandOutcome.of(
+                    new Reply.Failure(
+                            "ERR namespace '%s' still has data (Redis keys: %d)"
+                                    .formatted(namespace, keys)));
+        }
+        keyspace = keyspace.withoutNamespace(namespace);
+        memory = memory.withoutNamespace(namespace);
+        return OK;
+    }
+
+    private Execution beginMaintenance(DatabaseId database) {
+        return new Execution(
+                keyspace,
+                database.namespace(),
+                database.number(),
+                false,
+                nowMs,
+                0,
+                Long.MAX_VALUE,
+                new Budget(Long.MAX_VALUE));
+    }
+
+    private void commit(Execution execution) {
+        keyspace = execution.keyspace();
+        effects.add(execution);
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        AppliedEffects published = effects;
+        published.hasSkippedEntries = isJustRestored && appliedOffset > publishedOffset;
+        isJustRestored = false;
+        effects = new AppliedEffects(maxEffectBytes);
+        publishedOffset = appliedOffset;
+        view = frozenState();
+        observer.accept(published);
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        frozenState().snapshot(sink);
+    }
+
+    @Override
+    public KeyspaceState frozenState() {
+        return new KeyspaceState(sequence, nowMs, memory, keyspace);
+    }
+
+    @Override
+    public void restore(int version, StoredInput section) {
+        Check.that(
+                version == SNAPSHOT_VERSION,
+                "keyspace snapshot has unsupported version %d",
+                version);
+        KeyspaceState restored = KeyspaceState.read(new FieldReader(section));
+        sequence = restored.sequence();
+        nowMs = restored.timeMs();
+        memory = restored.memory();
+        keyspace = restored.keyspace();
+        effects = new AppliedEffects(maxEffectBytes);
+        isJustRestored = true;
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public long digest() {
+        return frozenState().fullDigest();
+    }
+}

@@ -1,0 +1,43 @@
+package io.mainstay.keyspace.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.keyspace.view.Keyspace;
+import io.mainstay.keyspace.view.KeyspaceCodec;
+
+import java.util.zip.CRC32C;
+
+/// The whole replicated state at one point of the log. Immutable.
+///
+/// @param sequence the number of commands applied, which seeds their random numbers
+/// @param timeMs the timestamp of the last of them
+public record KeyspaceState(long sequence, long timeMs, MemorySettings memory, Keyspace keyspace)
+        implements StateMachine.FrozenState {
+    public static final KeyspaceState INITIAL =
+            new KeyspaceState(0, 0, MemorySettings.INITIAL, Keyspace.empty(0, 0));
+
+    public boolean isInitialized() {
+        return sequence > 0;
+    }
+
+    @Override
+    public void snapshot(StateMachine.SnapshotSink sink) {
+        FieldWriter out = new FieldWriter(1024);
+        memory.write(out.number(sequence).number(timeMs));
+        KeyspaceCodec.write(keyspace, out, sink::writeIfFull);
+        sink.write(out.finish());
+    }
+
+    static KeyspaceState read(FieldReader in) {
+        return new KeyspaceState(
+                in.number(), in.number(), MemorySettings.read(in), KeyspaceCodec.read(in));
+    }
+
+    /// Hashes every key and value.
+    public long fullDigest() {
+        CRC32C crc = new CRC32C();
+        snapshot(crc::update);
+        return crc.getValue();
+    }
+}

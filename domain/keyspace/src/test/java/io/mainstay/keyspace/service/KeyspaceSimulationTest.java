@@ -1,0 +1,51 @@
+package io.mainstay.keyspace.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.group.FaultMix;
+import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.keyspace.service.KeyspaceWorkload.Bug;
+
+import org.junit.jupiter.api.Test;
+
+/// Runs [KeyspaceWorkload] under every fault.
+class KeyspaceSimulationTest {
+
+    private static FaultMix faults() {
+        return FaultMix.allFaultsWith(mix -> mix.opMs = 20);
+    }
+
+    @Test
+    void historiesAreStrictlySerializable() {
+        SimulationRunner.run(
+                "domain/keyspace KeyspaceSimulationTest#historiesAreStrictlySerializable",
+                4,
+                3,
+                KeyspaceSimulationTest::faults,
+                () -> new KeyspaceWorkload(Bug.NONE));
+    }
+
+    @Test
+    void singleNodeKeepsWhatItAcknowledged() {
+        SimulationRunner.run(
+                "domain/keyspace KeyspaceSimulationTest#singleNodeKeepsWhatItAcknowledged",
+                1,
+                1,
+                KeyspaceSimulationTest::faults,
+                () -> new KeyspaceWorkload(Bug.NONE));
+    }
+
+    @Test
+    void plantedBugsAreFound() {
+        assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
+        assertThat(failureWith(Bug.WRITES_TWICE)).contains("applied twice");
+        assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");
+        assertThat(failureWith(Bug.IGNORES_NX)).contains("two lock holders");
+        assertThat(failureWith(Bug.NO_WAKE_UPS)).contains("blocked clients");
+    }
+
+    private static String failureWith(Bug bug) {
+        return SimulationRunner.firstFailure(
+                5, 3, () -> FaultMix.onlyNewLeaders(2_000, 1_000), () -> new KeyspaceWorkload(bug));
+    }
+}
