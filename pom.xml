@@ -181,6 +181,10 @@
     <sentinel.version>1.8.8</sentinel.version>
     <eureka.version>2.0.6</eureka.version>
     <amqp-client.version>5.35.0</amqp-client.version>
+    <jedis.version>7.0.0</jedis.version>
+    <lettuce.version>6.8.2.RELEASE</lettuce.version>
+    <redisson.version>4.8.0</redisson.version>
+    <shedlock.version>6.9.2</shedlock.version>
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb-client.version>3.5.6</mariadb-client.version>
@@ -506,6 +510,7 @@
         <module>it/fixtures/kafka-peer</module>
         <module>it/fixtures/kafka-zookeeper</module>
         <module>it/fixtures/rocketmq-peer</module>
+        <module>it/fixtures/redis-frameworks</module>
         <module>it/fixtures/seata-older</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>

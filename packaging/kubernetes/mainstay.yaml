@@ -54,6 +54,8 @@ spec:
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
     - {name: rocketmq, port: 9876, targetPort: rocketmq}
     - {name: rocketmq-broker, port: 10911, targetPort: rocketmq-broker}
+    - {name: redis, port: 6379, targetPort: redis}
+    - {name: redis-sentinel, port: 26379, targetPort: redis-sentinel}
     - {name: seata, port: 8091, targetPort: seata}
     - {name: spring-config, port: 8888, targetPort: spring-config}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
@@ -139,6 +141,8 @@ spec:
             - {name: nacos-grpc, containerPort: 9848}
             - {name: rocketmq, containerPort: 9876}
             - {name: rocketmq-broker, containerPort: 10911}
+            - {name: redis, containerPort: 6379}
+            - {name: redis-sentinel, containerPort: 26379}
             - {name: seata, containerPort: 8091}
             - {name: spring-config, containerPort: 8888}
             - {name: zookeeper, containerPort: 2181}

@@ -62,6 +62,7 @@ export type Protocol =
   | "dtm"
   | "seata"
   | "nacos"
+  | "redis"
   | "spring-config"
   | "apollo"
   | "rocketmq";

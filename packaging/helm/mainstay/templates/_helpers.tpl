@@ -23,6 +23,8 @@ eureka: 8761
 grpc: 8701
 dtm: 36789
 dtm-grpc: 36790
+redis: 6379
+redis-sentinel: 26379
 seata: 8091
 nacos: 8848
 nacos-grpc: 9848

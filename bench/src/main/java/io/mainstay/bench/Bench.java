@@ -8,6 +8,7 @@ import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.log.StorageBench;
 import io.mainstay.bench.nacos.NacosBench;
 import io.mainstay.bench.process.CpuSteal;
+import io.mainstay.bench.redis.RedisBench;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.HeartbeatScaleBench;
 import io.mainstay.bench.registry.RegistryBench;
@@ -37,6 +38,7 @@ import java.util.Optional;
             CoordinationBench.class,
             GatewayBench.class,
             NacosBench.class,
+            RedisBench.class,
             KafkaBench.class,
             StorageBench.class,
             KernelBench.class,

@@ -138,6 +138,21 @@ public final class ExamplePaths {
         return target("examples/gateway");
     }
 
+    /// Spring Cloud Gateway.
+    public static Path gatewayPeer() {
+        return target("it/fixtures/gateway-peer");
+    }
+
+    /// Spring's libraries for Redis, and ShedLock; built for long tests only.
+    public static Path redisFrameworks() {
+        return target("it/fixtures/redis-frameworks");
+    }
+
+    /// The source directory. The test installs the dependencies.
+    public static Path bullMq() {
+        return Path.of(System.getProperty("mainstay.root", ".."), "it/fixtures/bullmq");
+    }
+
     static Path eurekaPeer() {
         return target("it/fixtures/eureka-peer");
     }

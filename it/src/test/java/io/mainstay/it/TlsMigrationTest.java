@@ -3,6 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.testkit.TestCertificate;
 
@@ -157,6 +158,11 @@ class TlsMigrationTest {
                 assertSpeaksTls(listener + "-tls");
             }
             assertThat(addresses).containsKey("amqp");
+            try (var plain = new RawRedisSocket(plaintext("redis"));
+                    var secure = new RawRedisSocket(tls("redis"))) {
+                assertThat(plain.call("SET a b")).isEqualTo("+OK");
+                assertThat(secure.call("GET a", "QUIT", "PING")).isEqualTo("b | +OK | closed");
+            }
             assertSpeaksTls("amqps");
             assertSpeaksTls("nacos-grpc");
         }
@@ -181,6 +187,8 @@ class TlsMigrationTest {
                             "kafka-tls",
                             "zookeeper-tls",
                             "zookeeper-tls-tree-2",
+                            "redis",
+                            "redis-sentinel",
                             "gateway-tls",
                             "dtm",
                             "dtm-grpc",

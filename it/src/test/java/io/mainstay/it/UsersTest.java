@@ -245,6 +245,8 @@ class UsersTest {
                         "-X",
                         "kafka.port=0",
                         "-X",
+                        "redis.port=0",
+                        "redis-sentinel.port=0",
                         "seata.port=0",
                         "-X",
                         "nacos.port=0");

@@ -23,8 +23,9 @@ public final class Packager {
     /// The ports that listen without a TLS certificate, as in the Dockerfile and the chart.
     static final List<String> PORTS =
             List.of(
-                    "8700", "8761", "8701", "5672", "2181", "8000", "9092", "36789", "36790",
-                    "8091", "8848", "9848", "9876", "10911", "8888", "8080", "15672", "15692");
+                    "8700", "8761", "8701", "5672", "2181", "6379", "26379", "8000", "9092",
+                    "36789", "36790", "8091", "8848", "9848", "9876", "10911", "8888", "8080",
+                    "15672", "15692");
 
     private final Path checkout;
     private final Path to;

@@ -71,6 +71,12 @@ final class MetricsReferencePage {
                 The admin port also serves the names of `kafka_exporter`. Each series comes from one node, so scrape all nodes.
 
                 %s
+                ## Redis-compatible metrics
+
+                The admin port serves the names of `redis_exporter`. Clients and commands are those of one node. Every node has all
+                keys, so take the maximum of keys and memory over the nodes, not their sum.
+
+                %s
                 ## ZooKeeper-compatible metrics
 
                 The admin port serves these for the first tree. All but `zk_up` and `zk_server_leader` also exist without the prefix,
@@ -93,6 +99,7 @@ final class MetricsReferencePage {
                 .formatted(
                         table(node, "mainstay_"),
                         table(node, "kafka_"),
+                        table(node, "redis_"),
                         table(node, "zk_"),
                         table(rabbitMq));
     }

@@ -17,6 +17,7 @@ import picocli.CommandLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,6 +81,7 @@ class ReferencePagesTest {
         String endpoint = "http://127.0.0.1:" + collector.getAddress().getPort();
         try (ServerNode node =
                 LoopbackNode.start(directory, Map.of("traces.otlp-endpoint", endpoint))) {
+            writeRedisKey(node);
             Map<String, Family> own = scrapeWithATopicAGroupAndARoute(node, endpoint);
             Map<String, Family> rabbitMq = scrape(node, "rabbitmq-metrics");
             for (Map<String, Family> families : List.of(own, rabbitMq)) {
@@ -92,6 +94,14 @@ class ReferencePagesTest {
             isUpToDate("reference/metrics.md", MetricsReferencePage.render(own, rabbitMq));
         } finally {
             collector.stop(0);
+        }
+    }
+
+    private static void writeRedisKey(ServerNode node) throws IOException {
+        try (Socket redis =
+                new Socket("127.0.0.1", URI.create(node.addresses().get("redis")).getPort())) {
+            redis.getOutputStream().write("SET a b\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(redis.getInputStream().read()).isEqualTo('+');
         }
     }
 

@@ -20,6 +20,8 @@ public abstract class TestNode implements AutoCloseable {
                     "amqps",
                     "rabbitmq",
                     "zookeeper",
+                    "redis",
+                    "redis-sentinel",
                     "dtm",
                     "dtm-grpc",
                     "kafka",
@@ -141,6 +143,16 @@ public abstract class TestNode implements AutoCloseable {
     /// Port of ZooKeeper's protocol on loopback; 0 if the node does not listen there.
     public int zooKeeperPort() {
         return port("zookeeper");
+    }
+
+    /// Port of Redis's protocol on loopback; 0 if the node does not listen there.
+    public int redisPort() {
+        return port("redis");
+    }
+
+    /// Port of Redis Sentinel's protocol on loopback; 0 if the node does not listen there.
+    public int sentinelPort() {
+        return port("redis-sentinel");
     }
 
     /// Port of dtm's API on loopback; 0 if the node does not listen there.

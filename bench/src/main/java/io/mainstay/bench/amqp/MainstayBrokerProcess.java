@@ -73,6 +73,8 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
                         "dtm-grpc",
                         "nacos",
                         "rocketmq",
+                        "redis",
+                        "redis-sentinel",
                         "seata")) {
             command.addAll(List.of("-X", listener + ".port=0"));
         }

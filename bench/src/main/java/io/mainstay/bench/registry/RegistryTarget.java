@@ -72,6 +72,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
                         "dtm-grpc",
                         "nacos",
                         "rocketmq",
+                        "redis",
+                        "redis-sentinel",
                         "rabbitmq",
                         "rabbitmq-metrics",
                         "seata",

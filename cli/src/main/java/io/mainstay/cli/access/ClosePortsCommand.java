@@ -28,7 +28,7 @@ final class ClosePortsCommand extends AdminCommand {
             arity = "1..*",
             paramLabel = "PORT",
             description =
-                    "Listener: http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, spring-config or apollo.")
+                    "Listener: http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config or apollo.")
     private List<String> ports = List.of();
 
     @Option(

@@ -80,7 +80,7 @@ abstract class TeamCommand extends AdminCommand {
                 url.getScheme() + "://" + AdminClient.encodeSegment(user) + ":PASSWORD@" + address;
         return switch (listener.replaceFirst("-tls$", "")) {
             case "eureka" -> withLogin + "/eureka";
-            case "spring-config" -> withLogin;
+            case "spring-config", "redis" -> withLogin;
             case "amqp", "amqps" -> withLogin + "/" + name;
             case "dtm" -> withLogin + "/api/dtmsvr";
             case "grpc", "dtm-grpc" -> address + " with Basic credentials, or TOKEN as Bearer";

@@ -180,7 +180,9 @@ final class AccessProbes {
     }
 
     List<Probe> all() {
-        return Stream.concat(basic().stream(), new NacosProbes(node).all().stream()).toList();
+        return Stream.of(basic(), new NacosProbes(node).all(), new RedisProbes(node).all())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<Probe> basic() {

@@ -21,6 +21,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.ListServices;
@@ -98,7 +99,7 @@ class LoginWithoutPasswordTest {
                                     "[{\"namespaceName\":\"a\",\"notificationId\":1}]",
                                     StandardCharsets.UTF_8));
     private static final String ALL_PROTOCOLS =
-            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','dtm','seata','spring-config','apollo']";
+            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','redis','dtm','seata','spring-config','apollo']";
 
     @TempDir static Path directory;
 
@@ -331,6 +332,12 @@ class LoginWithoutPasswordTest {
         Connection amqp = amqp(secure, "/");
         Admin admin = Admin.create(kafka);
         try (ZooKeeper zooKeeper = secure ? zooKeeperWithCertificate() : node.zooKeeper();
+                var redis =
+                        secure
+                                ? new RawRedisSocket(
+                                        tls.getSocketFactory()
+                                                .createSocket("127.0.0.1", node.port("redis")))
+                                : new RawRedisSocket(node.port("redis"));
                 SeataWireClient tm = seata(secure);
                 SeataWireClient rm = seata(secure)) {
             amqp.createChannel().queueDeclare();
@@ -340,9 +347,11 @@ class LoginWithoutPasswordTest {
             assertThat(tm.registerTm("shop", "null")).isTrue();
             assertThat(rm.registerRm("shop")).isTrue();
             assertThat(tm.begin()).isNotEmpty();
+            assertThat(redis.call("SET a b")).isEqualTo("+OK");
 
             revoke.run();
 
+            assertThat(redis.read()).isEqualTo(RawRedisSocket.CLOSED);
             assertHttpStatus(401, secure);
             for (String listener : List.of("grpc", "dtm-grpc")) {
                 assertThatThrownBy(() -> callGrpc(secure, listener))

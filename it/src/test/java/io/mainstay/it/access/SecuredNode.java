@@ -6,6 +6,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.it.nacos.NacosScriptClient;
+import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
@@ -139,6 +140,12 @@ final class SecuredNode implements AutoCloseable {
                 TOKEN.matcher(asRoot("http", "PUT", "/api/v1/users/" + user + "/tokens/test", ""));
         assertThat(token.find()).isTrue();
         return token.group(1);
+    }
+
+    RawRedisSocket redis(String user) throws IOException {
+        RawRedisSocket client = new RawRedisSocket(port("redis"));
+        assertThat(client.call("AUTH " + user + " '" + PASSWORD + "'")).isEqualTo("+OK");
+        return client;
     }
 
     String nacosAddress() {

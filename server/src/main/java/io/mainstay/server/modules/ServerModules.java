@@ -18,6 +18,7 @@ import io.mainstay.head.kafka.KafkaHeadFactory;
 import io.mainstay.head.nacos.NacosHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
+import io.mainstay.head.redis.RedisHeadFactory;
 import io.mainstay.head.rocketmq.RocketMqHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
@@ -66,6 +67,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new KafkaHeadFactory(),
                             new RocketMqHeadFactory(),
                             new ZooKeeperHeadFactory(),
+                            new RedisHeadFactory(),
                             new DtmHeadFactory(),
                             new DtmGrpcHeadFactory(),
                             new SeataHeadFactory(),

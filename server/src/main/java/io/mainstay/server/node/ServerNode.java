@@ -8,6 +8,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.ClusterListeners;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadContext.NodeIdentity;
@@ -129,10 +130,12 @@ public final class ServerNode implements StartedNode {
                     services.get(AccessControl.class),
                     core.platform());
             progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
+            MemberListeners listeners = new MemberListeners(core.cluster(), core.groups().nodeId());
+            services.register(ClusterListeners.class, listeners);
             node.startHeads(config, core, tracing);
             core.domains().forEach(Domain::onListening);
-            core.cluster().onStarted(node.addresses());
-            node.watchAddresses(core.cluster()::setListeners);
+            core.cluster().onStarted(listeners.published(node.addresses()));
+            node.watchAddresses(bound -> core.cluster().setListeners(listeners.published(bound)));
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
             node.hasStarted = true;
             LOG.info("node {} is ready: {}", core.cluster().name(), node.addresses());

@@ -36,6 +36,8 @@ class PlaintextPortsTest {
         assertThat(finding.cause().split(": ")[1].split(", "))
                 .containsExactlyInAnyOrder(
                         "amqp (5672)",
+                        "redis (6379)",
+                        "redis-sentinel (26379)",
                         "kafka (9092)",
                         "rocketmq (9876)",
                         "rocketmq-broker (10911)",

@@ -24,6 +24,8 @@ public enum ClientProtocol implements NumberedEnum {
     SEATA(10),
     /// Nacos's API, over HTTP and gRPC.
     NACOS(11),
+    /// Redis's protocol, also on the Sentinel port.
+    REDIS(16),
     /// Spring Cloud Config Server's API.
     SPRING_CONFIG(12),
     APOLLO(13),

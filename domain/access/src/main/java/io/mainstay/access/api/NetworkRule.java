@@ -34,7 +34,7 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
             case AMQP -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
             case SEATA, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
             case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
-            case HTTP, EUREKA, GRPC, KAFKA, ROCKETMQ, ZOOKEEPER, DTM, NACOS ->
+            case HTTP, EUREKA, GRPC, KAFKA, ROCKETMQ, ZOOKEEPER, DTM, NACOS, REDIS ->
                     List.of(Role.OPERATOR, Role.VIEWER, Role.SERVICE);
         };
     }

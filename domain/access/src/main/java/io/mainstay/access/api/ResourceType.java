@@ -15,6 +15,8 @@ public enum ResourceType {
     /// A Kafka consumer group or share group.
     CONSUMER_GROUP,
     ZNODE,
+    /// The Redis keys and channels of a namespace.
+    KEY,
     /// A lock or counter of the admin API.
     LOCK,
     /// A shared cache of the admin API.

@@ -65,11 +65,7 @@ public interface HeadFactory {
 
     /// Returns whether a key of one of the head's ports is set.
     default boolean isConfigured(SettingValues values) {
-        return ports().stream()
-                .anyMatch(
-                        port ->
-                                values.isExplicitlySet(port.id() + ".port")
-                                        || values.isExplicitlySet(port.id() + ".enabled"));
+        return ports().stream().anyMatch(port -> port.isConfigured(values));
     }
 
     /// Returns whether the head's clients need topics or transactions. Such a head does not listen

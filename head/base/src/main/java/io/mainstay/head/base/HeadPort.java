@@ -64,6 +64,11 @@ public record HeadPort(
         return values.intValue(id + ".port");
     }
 
+    /// Returns whether one of the port's keys is set.
+    public boolean isConfigured(SettingValues values) {
+        return values.isExplicitlySet(id + ".port") || values.isExplicitlySet(id + ".enabled");
+    }
+
     /// Returns whether the port is enabled, and the TLS settings let it open.
     public boolean isEnabled(SettingValues values) {
         return values.isOn(id + ".enabled")

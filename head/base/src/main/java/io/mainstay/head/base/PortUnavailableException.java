@@ -26,6 +26,8 @@ public final class PortUnavailableException extends IOException {
                     "a RabbitMQ broker",
                     9092,
                     "a Kafka broker",
+                    6379,
+                    "a Redis server",
                     2181,
                     "a ZooKeeper server");
 

@@ -28,6 +28,7 @@ public final class PortAccess {
                     "dtm-grpc",
                     "seata",
                     "nacos",
+                    "redis",
                     "spring-config",
                     "apollo");
 

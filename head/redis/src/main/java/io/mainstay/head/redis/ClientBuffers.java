@@ -1,0 +1,125 @@
+package io.mainstay.head.redis;
+
+import io.mainstay.head.redis.wire.ReplyEncoder;
+import io.mainstay.head.redis.wire.RequestDecoder;
+import io.mainstay.head.redis.wire.RespProtocolException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The input and output of one connection, within a budget that all Redis connections share.
+///
+/// A client may leave much output unread, because many write a whole pipeline before they read.
+/// Above half of the budget, such clients are throttled. Above all of it, one whose buffers still
+/// grow is disconnected. Confined to the event loop.
+final class ClientBuffers {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientBuffers.class);
+
+    /// Redis's default hard limit for a subscriber.
+    static final int MAX_UNREAD_BYTES = 32 << 20;
+
+    /// The bytes that are not counted against the budget.
+    private static final int ALLOWANCE_BYTES = 64 << 10;
+
+    record Budget(AtomicLong usedBytes, long maxBytes) {}
+
+    private final Channel channel;
+    private final Budget budget;
+    private final RedisStats stats;
+    private final RequestDecoder decoder = new RequestDecoder();
+    private final ReplyEncoder encoder;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private long countedBytes;
+
+    ClientBuffers(Channel channel, Budget budget, RedisStats stats) {
+        this.channel = channel;
+        this.budget = budget;
+        this.stats = stats;
+        this.encoder = new ReplyEncoder(channel.alloc(), this::send);
+    }
+
+    ReplyEncoder encoder() {
+        return encoder;
+    }
+
+    void onRead(ByteBuf bytes) {
+        stats.inputBytes.add(bytes.readableBytes());
+        input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), input, bytes);
+    }
+
+    /// See [RequestDecoder#next].
+    byte @Nullable [][] nextRequest(int maxBytes) throws RespProtocolException {
+        byte[][] request = decoder.next(input, maxBytes);
+        if (!input.isReadable()) {
+            discardInput();
+        }
+        return request;
+    }
+
+    void discardInput() {
+        input.release();
+        input = Unpooled.EMPTY_BUFFER;
+    }
+
+    long inputBytes() {
+        return input.readableBytes() + decoder.heldBytes();
+    }
+
+    /// Whether to keep reading while no request can start, in order to notice a disconnect.
+    boolean hasInputRoom() {
+        return input.readableBytes() < ALLOWANCE_BYTES;
+    }
+
+    long unreadBytes() {
+        return channel.isActive() ? channel.bytesBeforeWritable() : 0;
+    }
+
+    /// If this returns false, the channel reports a change of writability later.
+    boolean isWritable() {
+        return channel.isWritable()
+                || (unreadBytes() < MAX_UNREAD_BYTES
+                        && budget.usedBytes.get() < budget.maxBytes / 2);
+    }
+
+    private void send(ByteBuf chunk) {
+        if (!channel.isActive()) {
+            chunk.release();
+            return;
+        }
+        stats.outputBytes.add(chunk.readableBytes());
+        channel.writeAndFlush(chunk, channel.voidPromise());
+        account();
+    }
+
+    /// Updates this connection's share of the budget.
+    void account() {
+        long bytes =
+                channel.isActive()
+                        ? Math.max(0, inputBytes() + unreadBytes() - ALLOWANCE_BYTES)
+                        : 0;
+        long growth = bytes - countedBytes;
+        countedBytes = bytes;
+        if (growth != 0 && budget.usedBytes.addAndGet(growth) > budget.maxBytes && growth > 0) {
+            LOG.warn(
+                    "Disconnecting Redis client {}: it holds {} bytes of requests and unread replies, and all clients together exceed {} bytes",
+                    channel.remoteAddress(),
+                    bytes,
+                    budget.maxBytes);
+            channel.close();
+            account();
+        }
+    }
+
+    void onClosed() {
+        discardInput();
+        encoder.flush();
+        account();
+    }
+}

@@ -1,0 +1,253 @@
+package io.mainstay.head.redis;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.common.Check;
+import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.redis.CommandRouter.Route;
+import io.mainstay.head.redis.ServerCommand.Allowed;
+import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.keyspace.api.CommandFlag;
+import io.mainstay.keyspace.api.CommandSpec;
+import io.mainstay.keyspace.api.KeyspaceSession;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Authorizes the requests of one connection, and tracks them until they have a reply. It runs server
+/// commands itself. All others go to the keyspace session, which pipelines them and keeps the order
+/// of replies. Confined to the event loop.
+final class CommandDispatcher {
+    private static final int MAX_QUEUED_COMMANDS = 32;
+    private static final int MAX_QUEUED_BYTES = 512;
+    private static final long UNBLOCK_RETRY_MS = 10;
+
+    /// Ends a blocking command without an effect. It is not sent, so the client repeats the command
+    /// on its next connection.
+    private static final Reply ABANDONED = new Reply.Failure("UNBLOCKED the connection is closing");
+
+    private record Waiting(Call call, ServerCommand command, byte[][] args) {}
+
+    private final RedisConnection connection;
+    private final RedisHead head;
+    private final ClientTraffic traffic;
+    private int pendingCalls;
+    private int queuedCommands;
+    private @Nullable Waiting waiting;
+    private @Nullable Call deferred;
+    private @Nullable Call blocking;
+
+    CommandDispatcher(RedisConnection connection) {
+        this.connection = connection;
+        this.head = connection.head();
+        this.traffic = TcpServer.trafficOf(connection.channel());
+    }
+
+    boolean isIdle() {
+        return pendingCalls == 0;
+    }
+
+    boolean hasBlockingCommand() {
+        return blocking != null;
+    }
+
+    /// Whether the next request may be dispatched.
+    boolean hasCapacity() {
+        KeyspaceSession session = connection.openedSession();
+        return waiting == null
+                && deferred == null
+                && blocking == null
+                && (session == null || session.hasCapacity());
+    }
+
+    /// Starts the waiting server command if all earlier commands have a reply, and returns whether it did.
+    boolean startWaiting() {
+        Waiting next = waiting;
+        if (next == null || pendingCalls > 1) {
+            return false;
+        }
+        waiting = null;
+        run(next.call, next.command, next.args);
+        return true;
+    }
+
+    /// Replies in order to input that is no request.
+    void reject(Reply error) {
+        new Call(head.router().route(new byte[0][]), 0).reject(error);
+    }
+
+    /// Drops the commands that have had no effect, without a reply.
+    void abandon() {
+        if (waiting != null) {
+            waiting = null;
+            pendingCalls--;
+        }
+        // Retries while a blocking command is still on its way through the log.
+        if (blocking != null
+                && connection.openedSession() instanceof KeyspaceSession session
+                && !session.unblock(ABANDONED)) {
+            connection.loop().schedule(this::abandon, UNBLOCK_RETRY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    void dispatch(byte[][] args, long nowNanos) {
+        Call call = new Call(head.router().route(args), nowNanos);
+        traffic.onRequest();
+        connection.details().onCommand(call.route.name, call.startNanos);
+        ServerCommand command = call.route.find(args);
+        Reply rejection = rejection(call.route, command, args);
+        if (rejection != null) {
+            call.reject(rejection);
+        } else if (command == null) {
+            if (!connection.isInTransaction()) {
+                queuedCommands = 0;
+                blocking = call.route.mayBlock() ? call : null;
+            }
+            connection.session().execute(args, call);
+        } else if (!connection.isInTransaction() || command.is(Allowed.DURING_TRANSACTION)) {
+            waiting = new Waiting(call, command, args);
+        } else {
+            queue(call, command, args);
+        }
+    }
+
+    /// Adds a server command to the open transaction.
+    private void queue(Call call, ServerCommand command, byte[][] args) {
+        if (RedisCommands.find(args) != null) {
+            connection.session().execute(args, call);
+        } else if (!(command.handler() instanceof ServerCommand.Immediate handler)) {
+            call.reject(
+                    Replies.error(
+                            "Command '" + command.name() + "' not allowed inside a transaction"));
+        } else if (++queuedCommands > MAX_QUEUED_COMMANDS
+                || Arrays.stream(args).mapToLong(argument -> argument.length + 1).sum()
+                        > MAX_QUEUED_BYTES) {
+            call.reject(
+                    Replies.error(
+                            "a transaction may have %d server commands of %d bytes each"
+                                    .formatted(MAX_QUEUED_COMMANDS, MAX_QUEUED_BYTES)));
+        } else {
+            connection.session().executeLocal(() -> run(handler, args), call);
+        }
+    }
+
+    private @Nullable Reply rejection(Route route, @Nullable ServerCommand command, byte[][] args) {
+        RedisLogin login = connection.login();
+        boolean needsLogin =
+                !isAllowed(command, Allowed.BEFORE_LOGIN) && !connection.isAnonymousAllowed();
+        if (needsLogin && !login.isLoggedIn()) {
+            return new Reply.Failure(
+                    "NOAUTH Authentication required."
+                            + (connection.isSentinelPort()
+                                    ? " Give the client a Sentinel password, or set redis-sentinel.anonymous on the nodes."
+                                    : ""));
+        }
+        if (args.length == 0) {
+            return Replies.error(
+                    "request exceeds the limit of " + connection.maxRequestBytes() + " bytes");
+        }
+        if (needsLogin && !login.canRead()) {
+            return login.authorize(Action.READ, route.name);
+        }
+        if (command == null && route.isServerCommand()) {
+            return route.rejection(args);
+        }
+        if (connection.isSentinelPort() && !isAllowed(command, Allowed.ON_SENTINEL_PORT)) {
+            return Replies.error(
+                    "unknown command '%s' on the Sentinel port"
+                            .formatted(Replies.keyword(args[0])));
+        }
+        if (connection.isInSubscriberMode() && !isAllowed(command, Allowed.WHILE_SUBSCRIBED)) {
+            return Replies.error(
+                    "Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+                            .formatted(Replies.keyword(args[0])));
+        }
+        if (command != null) {
+            return command.acceptsArgumentCount(args.length)
+                    ? null
+                    : Replies.wrongArity(command.name());
+        }
+        // For the audit log. The read-only session also rejects the writes of scripts.
+        return !login.canWrite()
+                        && RedisCommands.find(args) instanceof CommandSpec spec
+                        && (spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.PUBSUB))
+                ? login.authorize(Action.WRITE, spec.name())
+                : null;
+    }
+
+    private static boolean isAllowed(@Nullable ServerCommand command, Allowed situation) {
+        return command != null && command.is(situation);
+    }
+
+    private void run(Call call, ServerCommand command, byte[][] args) {
+        switch (command.handler()) {
+            case ServerCommand.Immediate handler -> call.accept(run(handler, args));
+            case ServerCommand.Deferred handler -> {
+                deferred = call;
+                handler.start(connection, args);
+            }
+        }
+    }
+
+    private Reply run(ServerCommand.Immediate handler, byte[][] args) {
+        try {
+            return handler.run(connection, args);
+        } catch (BoundedGlob.LimitExceededException exceeded) {
+            return Replies.error(String.valueOf(exceeded.getMessage()));
+        }
+    }
+
+    void finishDeferred(@Nullable Reply reply) {
+        Call call = Check.present(deferred, "No command is deferred");
+        deferred = null;
+        call.complete(reply);
+    }
+
+    /// A request that has no reply yet.
+    private final class Call implements Consumer<Reply> {
+        private final Route route;
+        private final long startNanos;
+        private boolean isRejected;
+
+        Call(Route route, long startNanos) {
+            this.route = route;
+            this.startNanos = startNanos;
+            pendingCalls++;
+        }
+
+        void reject(Reply error) {
+            isRejected = true;
+            KeyspaceSession session = connection.openedSession();
+            if (session == null) {
+                complete(error);
+            } else {
+                session.reject(error, this);
+            }
+        }
+
+        @Override
+        public void accept(Reply reply) {
+            complete(blocking == this && ABANDONED.equals(reply) ? null : reply);
+        }
+
+        void complete(@Nullable Reply reply) {
+            pendingCalls--;
+            (isRejected ? route.rejections : route.calls).increment();
+            if (blocking == this) {
+                blocking = null;
+            } else if (!isRejected) {
+                route.nanos.add(head.clock().nanoTime() - startNanos);
+            }
+            if (reply instanceof Reply.Failure) {
+                route.failures.add(isRejected ? 0 : 1);
+                head.stats().errorReplies.increment();
+                traffic.onError();
+            }
+            connection.onCompleted(reply);
+        }
+    }
+}

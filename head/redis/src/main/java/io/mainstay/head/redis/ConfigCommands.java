@@ -1,0 +1,192 @@
+package io.mainstay.head.redis;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.api.GlobPattern;
+import io.mainstay.keyspace.api.KeyspaceSession;
+import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.keyspace.api.RedisCommands;
+import io.mainstay.keyspace.api.Reply;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// `CONFIG GET` and `CONFIG SET`. The parameters that can be set are replicated.
+final class ConfigCommands {
+    private static final String EVENTS = "notify-keyspace-events";
+    private static final String MAX_MEMORY = "maxmemory";
+    private static final String POLICY = "maxmemory-policy";
+    private static final int MAX_PATTERNS = 256;
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})([kmg]?)(b?)");
+
+    private ConfigCommands() {}
+
+    static void register(CommandRouter router) {
+        router.addDeferred("config|get", -3, ConfigCommands::get);
+        router.addDeferred("config|set", -4, ConfigCommands::set);
+    }
+
+    private static Map<String, String> fixedParameters(RedisConnection connection) {
+        return Map.of(
+                "appendonly",
+                "yes",
+                "appendfsync",
+                "always",
+                "save",
+                "",
+                "timeout",
+                "0",
+                "cluster-enabled",
+                "no",
+                "databases",
+                "" + RedisCommands.DATABASES,
+                "maxclients",
+                "" + connection.head().maxConnections(),
+                "port",
+                "" + connection.channel().localAddress().getPort(),
+                "proto-max-bulk-len",
+                "" + RedisConnection.MAX_REQUEST_BYTES);
+    }
+
+    /// Returns the eviction policy of the selected database.
+    static EvictionPolicy policy(RedisConnection connection, KeyspaceStats stats) {
+        return stats.databases().stream()
+                .filter(
+                        database ->
+                                database.number() == connection.database()
+                                        && database.namespace()
+                                                .equals(connection.login().namespace()))
+                .map(KeyspaceStats.DatabaseStats::policy)
+                .findFirst()
+                .orElse(EvictionPolicy.NOEVICTION);
+    }
+
+    private static void get(RedisConnection connection, byte[][] args) {
+        if (args.length - 2 > MAX_PATTERNS) {
+            connection.finish(
+                    Replies.error("CONFIG GET accepts at most " + MAX_PATTERNS + " patterns"));
+            return;
+        }
+        List<byte[]> patterns =
+                Replies.from(args, 2).stream()
+                        .map(pattern -> Bytes.latin1(Replies.keyword(pattern)))
+                        .toList();
+        KeyspaceSession session = connection.session();
+        session.whenCurrent(
+                () -> connection.finish(matching(connection, session.keyspaceEvents(), patterns)),
+                connection::finish);
+    }
+
+    private static Reply matching(
+            RedisConnection connection, String events, List<byte[]> patterns) {
+        KeyspaceStats stats = connection.head().keyspace().localStats();
+        Map<String, String> parameters = new TreeMap<>(fixedParameters(connection));
+        parameters.put(EVENTS, events);
+        parameters.put(MAX_MEMORY, Long.toString(stats.maxBytes()));
+        parameters.put(POLICY, policy(connection, stats).externalName());
+        parameters
+                .keySet()
+                .removeIf(
+                        name ->
+                                patterns.stream()
+                                        .noneMatch(
+                                                pattern ->
+                                                        GlobPattern.matches(
+                                                                pattern, Bytes.latin1(name))));
+        return Replies.map(
+                parameters.entrySet().stream()
+                        .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
+                        .toArray());
+    }
+
+    private static void set(RedisConnection connection, byte[][] args) {
+        String name = Replies.keyword(args[2]);
+        String value = Replies.keyword(args[3]);
+        // Spring Session turns on keyspace events with the application's own user.
+        Reply denied =
+                connection
+                        .login()
+                        .authorize(
+                                name.equals(EVENTS) ? Action.WRITE : Action.OPERATE, "config|set");
+        if (denied != null || args.length > 4) {
+            connection.finish(
+                    denied == null
+                            ? failure(name, "Mainstay sets one parameter per command")
+                            : denied);
+            return;
+        }
+        switch (name) {
+            case EVENTS ->
+                    connection
+                            .session()
+                            .setKeyspaceEvents(Bytes.latin1(args[3]), connection::finish);
+            case POLICY -> setPolicy(connection, value);
+            case MAX_MEMORY -> setMemoryLimit(connection, value);
+            default ->
+                    connection.finish(
+                            value.equals(fixedParameters(connection).get(name))
+                                    ? Reply.OK
+                                    : failure(
+                                            name,
+                                            "Mainstay can set only %s, %s and %s"
+                                                    .formatted(EVENTS, MAX_MEMORY, POLICY)));
+        }
+    }
+
+    private static void setPolicy(RedisConnection connection, String value) {
+        EvictionPolicy policy = EvictionPolicy.ofExternalName(value);
+        if (policy == null) {
+            connection.finish(
+                    failure(
+                            POLICY,
+                            "argument must be one of "
+                                    + Stream.of(EvictionPolicy.values())
+                                            .map(EvictionPolicy::externalName)
+                                            .toList()));
+        } else {
+            connection.finishWith(
+                    connection
+                            .head()
+                            .keyspace()
+                            .setEvictionPolicy(
+                                    connection.login().namespace(), connection.database(), policy));
+        }
+    }
+
+    private static void setMemoryLimit(RedisConnection connection, String value) {
+        RedisLogin login = connection.login();
+        Matcher size = SIZE.matcher(value);
+        if (!Authorizer.isClusterOperator(login.user())) {
+            AuditLog.denied(
+                    login.user().name(),
+                    "CONFIG SET maxmemory",
+                    "the limit applies to all namespaces");
+            connection.finish(login.denial("config|set"));
+        } else if (size.matches()) {
+            double unit =
+                    Math.pow(
+                            size.group(3).isEmpty() ? 1000 : 1024,
+                            List.of("", "k", "m", "g").indexOf(size.group(2)));
+            connection.finishWith(
+                    connection
+                            .head()
+                            .keyspace()
+                            .setMemoryLimit((long) (Long.parseLong(size.group(1)) * unit)));
+        } else {
+            connection.finish(failure(MAX_MEMORY, "argument must be a memory value"));
+        }
+    }
+
+    private static Reply failure(String parameter, String reason) {
+        return Replies.error(
+                "CONFIG SET failed (possibly related to argument '%s') - %s"
+                        .formatted(parameter, reason));
+    }
+}

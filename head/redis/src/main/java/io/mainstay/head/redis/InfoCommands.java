@@ -1,0 +1,216 @@
+package io.mainstay.head.redis;
+
+import static io.mainstay.head.redis.ServerCommand.Allowed.ON_SENTINEL_PORT;
+
+import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.keyspace.api.RedisNumbers;
+import io.mainstay.keyspace.api.Reply;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// `INFO`, and the commands about replication and persistence.
+///
+/// Every node accepts writes, so each reports itself as a master. It reports no replicas, because
+/// Redisson would otherwise send `WAIT` after every lock.
+final class InfoCommands {
+    private static final List<String> DEFAULT_SECTIONS =
+            List.of(
+                    "Server",
+                    "Clients",
+                    "Memory",
+                    "Persistence",
+                    "Stats",
+                    "Replication",
+                    "Cluster",
+                    "Keyspace");
+    private static final String COMMAND_STATS = "Commandstats";
+
+    private InfoCommands() {}
+
+    static void register(CommandRouter router) {
+        router.add("info", -1, InfoCommands::info, ON_SENTINEL_PORT);
+        router.add(
+                "role",
+                1,
+                (connection, _) ->
+                        connection.isSentinelPort()
+                                ? Replies.array(
+                                        "sentinel",
+                                        Replies.array(
+                                                connection
+                                                        .head()
+                                                        .topology()
+                                                        .masterNames()
+                                                        .toArray()))
+                                : Replies.array("master", 0, Reply.EMPTY_ARRAY),
+                ON_SENTINEL_PORT);
+        router.add(
+                "wait",
+                3,
+                (connection, args) ->
+                        ifCounts(args, Reply.of(connection.head().keyspace().syncedReplicas())));
+        router.add(
+                "waitaof",
+                4,
+                (connection, args) ->
+                        ifCounts(
+                                args,
+                                Replies.array(1, connection.head().keyspace().syncedReplicas())));
+        router.add(
+                "lastsave",
+                1,
+                (connection, _) -> Reply.of(connection.head().clock().wallMs() / 1000));
+        router.add("module|list", 2, (_, _) -> Reply.EMPTY_ARRAY);
+        router.addUnsupported(
+                "every write is durable; use 'mainstay backup' for a copy",
+                "save",
+                "bgsave",
+                "bgrewriteaof");
+        router.addUnsupported(
+                "use 'mainstay cluster', or 'mainstay redis import' to copy keys",
+                "replicaof",
+                "slaveof",
+                "sync",
+                "psync",
+                "replconf",
+                "failover",
+                "shutdown");
+        router.addUnsupported(
+                "use the console or /metrics", "monitor", "slowlog", "latency", "debug");
+    }
+
+    private static Reply ifCounts(byte[][] args, Reply reply) {
+        return Replies.from(args, 1).stream()
+                        .allMatch(
+                                argument ->
+                                        RedisNumbers.parseLong(argument) instanceof Long count
+                                                && count >= 0)
+                ? reply
+                : Replies.NOT_AN_INTEGER;
+    }
+
+    static String mode(RedisConnection connection) {
+        return connection.isSentinelPort() ? "sentinel" : "standalone";
+    }
+
+    private static Reply info(RedisConnection connection, byte[][] args) {
+        Set<String> wanted =
+                Replies.from(args, 1).stream().map(Replies::keyword).collect(Collectors.toSet());
+        boolean isAll = wanted.contains("all") || wanted.contains("everything");
+        boolean isDefault = wanted.isEmpty() || wanted.contains("default");
+        Stream<String> sections =
+                connection.isSentinelPort()
+                        ? Stream.of("Server", "Sentinel")
+                        : Stream.concat(DEFAULT_SECTIONS.stream(), Stream.of(COMMAND_STATS));
+        KeyspaceStats stats = connection.head().keyspace().localStats();
+        return Replies.text(
+                sections.filter(
+                                name ->
+                                        isAll
+                                                || (isDefault && !name.equals(COMMAND_STATS))
+                                                || wanted.contains(name.toLowerCase(Locale.ROOT)))
+                        .map(name -> "# " + name + "\r\n" + lines(section(name, connection, stats)))
+                        .collect(Collectors.joining("\r\n")));
+    }
+
+    static String lines(Stream<String> fields) {
+        return fields.map(field -> field + "\r\n").collect(Collectors.joining());
+    }
+
+    private static Stream<String> section(
+            String name, RedisConnection connection, KeyspaceStats keyspace) {
+        RedisHead head = connection.head();
+        RedisStats stats = head.stats();
+        return switch (name) {
+            case "Server" ->
+                    Stream.of(
+                            "redis_version:" + RedisHead.VERSION,
+                            "server_name:mainstay",
+                            "mainstay_version:" + head.release(),
+                            "redis_mode:" + mode(connection),
+                            "arch_bits:64",
+                            "run_id:" + head.topology().nameOf(head.topology().self()),
+                            "tcp_port:" + connection.channel().localAddress().getPort(),
+                            "uptime_in_seconds:" + stats.uptimeSeconds(),
+                            "uptime_in_days:" + TimeUnit.SECONDS.toDays(stats.uptimeSeconds()));
+            case "Clients" ->
+                    Stream.of(
+                            "connected_clients:" + head.connections().size(),
+                            "maxclients:" + head.maxConnections(),
+                            "blocked_clients:" + keyspace.blockedClients());
+            case "Memory" ->
+                    Stream.of(
+                            "used_memory:" + keyspace.usedBytes(),
+                            "used_memory_human:" + mebibytes(keyspace.usedBytes()),
+                            "maxmemory:" + keyspace.maxBytes(),
+                            "maxmemory_human:" + mebibytes(keyspace.maxBytes()),
+                            "maxmemory_policy:"
+                                    + ConfigCommands.policy(connection, keyspace).externalName());
+            // With aof_enabled:1, Redisson would send WAITAOF after every lock.
+            case "Persistence" ->
+                    Stream.of(
+                            "loading:0",
+                            "rdb_changes_since_last_save:0",
+                            "rdb_bgsave_in_progress:0",
+                            "aof_enabled:0");
+            case "Stats" ->
+                    Stream.of(
+                            "total_connections_received:" + stats.connectionsReceived,
+                            "total_commands_processed:" + head.router().totalCalls(),
+                            "total_net_input_bytes:" + stats.inputBytes,
+                            "total_net_output_bytes:" + stats.outputBytes,
+                            "total_error_replies:" + stats.errorReplies,
+                            "expired_keys:" + keyspace.expiredKeys(),
+                            "evicted_keys:" + keyspace.evictedKeys(),
+                            "keyspace_hits:" + keyspace.hits(),
+                            "keyspace_misses:" + keyspace.misses());
+            case "Replication" ->
+                    Stream.of("role:master", "connected_slaves:0", "master_repl_offset:0");
+            case "Cluster" -> Stream.of("cluster_enabled:0");
+            case "Sentinel" ->
+                    Stream.of(
+                            "sentinel_masters:" + head.topology().masterNames().size(),
+                            "sentinel_tilt:0");
+            case "Keyspace" ->
+                    keyspace.databases().stream()
+                            .filter(
+                                    database ->
+                                            database.keys() > 0
+                                                    && database.namespace()
+                                                            .equals(connection.login().namespace()))
+                            .map(
+                                    database ->
+                                            "db%d:keys=%d,expires=%d,avg_ttl=0"
+                                                    .formatted(
+                                                            database.number(),
+                                                            database.keys(),
+                                                            database.expires()));
+            case COMMAND_STATS ->
+                    head.router().usedRoutes().stream().map(InfoCommands::commandStats);
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+
+    private static String commandStats(CommandRouter.Route route) {
+        long calls = route.calls.sum();
+        long micros = TimeUnit.NANOSECONDS.toMicros(route.nanos.sum());
+        return String.format(
+                Locale.ROOT,
+                "cmdstat_%s:calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
+                route.name,
+                calls,
+                micros,
+                (double) micros / Math.max(1, calls),
+                route.rejections.sum(),
+                route.failures.sum());
+    }
+
+    private static String mebibytes(long bytes) {
+        return String.format(Locale.ROOT, "%.2fM", (double) bytes / (1 << 20));
+    }
+}

@@ -1,0 +1,220 @@
+package io.mainstay.head.redis;
+
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.AdvertisedAddress;
+import io.mainstay.head.base.ClusterListeners;
+import io.mainstay.head.base.Endpoint;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.tcp.TcpLimits;
+import io.mainstay.head.tcp.TcpPort;
+import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.keyspace.api.KeyspaceService;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Threads;
+import io.netty.util.internal.PlatformDependent;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Declares the ports and settings of the Redis protocol server, and starts it.
+public final class RedisHeadFactory implements HeadFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(RedisHeadFactory.class);
+
+    static final HeadPort PORT =
+            new HeadPort("redis", 6379, "Redis protocol", HeadPort.Encryption.OPTIONAL);
+    static final HeadPort SENTINEL_PORT =
+            new HeadPort(
+                    "redis-sentinel",
+                    26_379,
+                    "Redis Sentinel discovery",
+                    HeadPort.Encryption.OPTIONAL);
+
+    private static final String MAX_CONNECTIONS = "redis.max-connections";
+    private static final String ADVERTISED_HOST = "redis.advertised-host";
+    private static final String MASTER_NAMES = "redis-sentinel.master-names";
+    private static final String ANONYMOUS = "redis-sentinel.anonymous";
+
+    /// The share of the direct memory for requests and unread replies.
+    private static final int BUFFER_DIVISOR = 2;
+
+    @Override
+    public List<HeadPort> ports() {
+        return List.of(PORT, SENTINEL_PORT);
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return List.of(
+                Setting.number(
+                        MAX_CONNECTIONS,
+                        "10000",
+                        "connections",
+                        1,
+                        1_000_000,
+                        "Max connections to the Redis and Sentinel ports together; further connections are closed."),
+                Setting.of(
+                        Setting.Type.TEXT,
+                        ADVERTISED_HOST,
+                        "",
+                        "Host or host:port by which Sentinel and Cluster clients reach this node's Redis port. Needed behind NAT or a proxy."),
+                Setting.of(
+                        Setting.Type.LIST,
+                        MASTER_NAMES,
+                        "mymaster",
+                        "Master names that SENTINEL MASTERS lists. A query for one name succeeds with any name."),
+                Setting.of(
+                        Setting.Type.SWITCH,
+                        ANONYMOUS,
+                        "false",
+                        "Serves the Sentinel port without a login, for clients that have no Sentinel password. It reveals the addresses of the nodes, and no keys."));
+    }
+
+    @Override
+    public List<SettingViolation> check(SettingValues values) {
+        String host = values.text(ADVERTISED_HOST);
+        return host.isEmpty() || AdvertisedAddress.parse(host) != null
+                ? List.of()
+                : List.of(
+                        new SettingViolation(
+                                ADVERTISED_HOST,
+                                "redis.advertised-host is \"%s\", allowed: host or host:port, with an IPv6 address in brackets"
+                                        .formatted(host)));
+    }
+
+    @Override
+    public boolean isEnabled(SettingValues values) {
+        return PORT.isEnabled(values);
+    }
+
+    @Override
+    public boolean isConfigured(SettingValues values) {
+        return PORT.isConfigured(values);
+    }
+
+    @Override
+    public boolean toleratesPortConflict() {
+        return true;
+    }
+
+    @Override
+    public boolean isOptInAfterUpgrade() {
+        return true;
+    }
+
+    @Override
+    public Head start(HeadContext context) throws IOException {
+        SettingValues values = context.settings();
+        KeyspaceService keyspace = context.services().get(KeyspaceService.class);
+        Clock clock = context.platform().clock();
+        RedisHead head =
+                new RedisHead(
+                        keyspace,
+                        context.authenticator(ClientProtocol.REDIS),
+                        new CommandRouter(),
+                        new RedisTopology(
+                                context.services().get(ClusterListeners.class),
+                                keyspace::leader,
+                                context.node().cluster(),
+                                values.list(MASTER_NAMES)),
+                        new RedisStats(clock),
+                        new ClientBuffers.Budget(
+                                new AtomicLong(),
+                                PlatformDependent.maxDirectMemory() / BUFFER_DIVISOR),
+                        ConcurrentHashMap.newKeySet(),
+                        clock,
+                        context.node().version(),
+                        values.intValue(MAX_CONNECTIONS),
+                        values.isOn(ANONYMOUS));
+        TcpServer<RedisConnection> server =
+                new TcpServer<>(
+                        context.traffic("redis"),
+                        new TcpLimits(head.maxConnections(), Duration.ZERO));
+        try {
+            List<Endpoint> endpoints = listen(context, server, head);
+            new RedisMetrics(head, context.meters()).register();
+            return new Running(
+                    server,
+                    endpoints,
+                    context.platform()
+                            .threads()
+                            .every(
+                                    "redis-clients",
+                                    RedisClientMonitor.TICK_INTERVAL,
+                                    new RedisClientMonitor(head, server)::tick));
+        } catch (IOException | RuntimeException failed) {
+            server.close();
+            throw failed;
+        }
+    }
+
+    private static List<Endpoint> listen(
+            HeadContext context, TcpServer<RedisConnection> server, RedisHead head)
+            throws PortUnavailableException {
+        SettingValues values = context.settings();
+        String scheme = PORT.acceptsPlaintext(values) ? "redis" : "rediss";
+        AdvertisedAddress advertised = AdvertisedAddress.parse(values.text(ADVERTISED_HOST));
+        Endpoint main =
+                server.listen(
+                        TcpPort.of(context, PORT, scheme), () -> new RedisConnection(head, false));
+        AdvertisedAddress own =
+                Objects.requireNonNullElse(advertised, new AdvertisedAddress("", 0));
+        head.topology().setOwnAddress(own.host(), portOf(own, main));
+        List<Endpoint> endpoints = new ArrayList<>(List.of(main));
+        try {
+            if (SENTINEL_PORT.isEnabled(values)) {
+                endpoints.add(
+                        server.listen(
+                                TcpPort.of(context, SENTINEL_PORT, scheme),
+                                () -> new RedisConnection(head, true)));
+            }
+        } catch (PortUnavailableException inUse) {
+            if (SENTINEL_PORT.isConfigured(values)) {
+                throw inUse;
+            }
+            LOG.warn("{} The node continues without this listener.", inUse.getMessage());
+        }
+        if (advertised != null) {
+            // An advertised port stands for both, since the Redis port also answers SENTINEL.
+            for (Endpoint bound : endpoints) {
+                context.services()
+                        .get(ClusterListeners.class)
+                        .advertise(
+                                new Endpoint(
+                                        bound.id(),
+                                        scheme,
+                                        advertised.host(),
+                                        portOf(advertised, bound)));
+            }
+        }
+        return List.copyOf(endpoints);
+    }
+
+    private static int portOf(AdvertisedAddress advertised, Endpoint bound) {
+        return advertised.port() == 0 ? bound.port() : advertised.port();
+    }
+
+    private record Running(
+            TcpServer<RedisConnection> server, List<Endpoint> endpoints, Threads.Handle monitor)
+            implements Head {
+        @Override
+        public void close() {
+            monitor.close();
+            server.close();
+        }
+    }
+}

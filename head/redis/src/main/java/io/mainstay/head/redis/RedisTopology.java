@@ -1,0 +1,102 @@
+package io.mainstay.head.redis;
+
+import io.mainstay.head.base.ClusterListeners;
+import io.mainstay.head.base.ClusterListeners.Listener;
+import io.mainstay.head.base.HeadPort;
+import io.netty.util.NetUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/// Presents the cluster as one master, the leader of the keyspace, and its replicas. Every node
+/// accepts writes, so a client with an outdated master is still served correctly. Thread-safe.
+final class RedisTopology {
+    /// @param master null while this node reaches no leader
+    record View(List<Listener> nodes, @Nullable Listener master) {
+        List<Listener> replicas() {
+            return nodes.stream().filter(node -> !node.equals(master)).toList();
+        }
+    }
+
+    private final ClusterListeners cluster;
+    private final IntSupplier leader;
+    private final String clusterId;
+    private final List<String> masterNames;
+
+    /// The port of this node, with an empty host unless one is advertised.
+    private volatile InetSocketAddress own = InetSocketAddress.createUnresolved("", 0);
+
+    RedisTopology(
+            ClusterListeners cluster,
+            IntSupplier leader,
+            String clusterId,
+            List<String> masterNames) {
+        this.cluster = cluster;
+        this.leader = leader;
+        this.clusterId = clusterId;
+        this.masterNames = masterNames;
+    }
+
+    void setOwnAddress(String advertisedHost, int port) {
+        own = InetSocketAddress.createUnresolved(advertisedHost, port);
+    }
+
+    int self() {
+        return cluster.self();
+    }
+
+    List<String> masterNames() {
+        return masterNames;
+    }
+
+    /// Returns the 40 hexadecimal digits that identify a node to clients.
+    String nameOf(int node) {
+        return "%032x%08x".formatted(clusterId.hashCode(), node);
+    }
+
+    /// @param local the address that the client has connected to
+    View view(InetSocketAddress local) {
+        List<Listener> nodes = new ArrayList<>(cluster.listeners(RedisHeadFactory.PORT.id()));
+        if (nodes.stream().noneMatch(node -> node.node() == self())) {
+            InetSocketAddress address =
+                    own.getHostString().isEmpty()
+                            ? InetSocketAddress.createUnresolved(
+                                    NetUtil.toAddressString(local.getAddress()), own.getPort())
+                            : own;
+            nodes.add(new Listener(self(), address, true));
+        }
+        return new View(nodes, masterAmong(nodes));
+    }
+
+    /// Returns the master according to the membership records, or null.
+    @Nullable Listener master() {
+        return masterAmong(cluster.listeners(RedisHeadFactory.PORT.id()));
+    }
+
+    private @Nullable Listener masterAmong(List<Listener> nodes) {
+        int leading = leader.getAsInt();
+        if (leading < 0) {
+            // An election takes a moment; a lone node has no other address to offer.
+            return nodes.size() == 1 ? nodes.getFirst() : null;
+        }
+        return nodes.stream()
+                .filter(node -> node.node() == leading)
+                .findFirst()
+                .or(() -> nodes.stream().filter(Listener::isReachable).findFirst())
+                .orElse(null);
+    }
+
+    /// Returns the other nodes' ports of the same kind.
+    List<Listener> otherSentinels(boolean isSentinelPort) {
+        HeadPort port = isSentinelPort ? RedisHeadFactory.SENTINEL_PORT : RedisHeadFactory.PORT;
+        return cluster.listeners(port.id()).stream().filter(node -> node.node() != self()).toList();
+    }
+
+    static View of(RedisConnection connection) {
+        return connection.head().topology().view(connection.channel().localAddress());
+    }
+}

@@ -1,0 +1,66 @@
+package io.mainstay.server.node;
+
+import io.mainstay.common.AdvertisedAddress;
+import io.mainstay.head.base.ClusterListeners;
+import io.mainstay.head.base.Endpoint;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Reads the listeners of all nodes from their membership records.
+final class MemberListeners implements ClusterListeners {
+    private final ClusterManager cluster;
+    private final int self;
+    private final Map<String, String> advertised = new ConcurrentHashMap<>();
+
+    MemberListeners(ClusterManager cluster, int self) {
+        this.cluster = cluster;
+        this.self = self;
+    }
+
+    @Override
+    public int self() {
+        return self;
+    }
+
+    @Override
+    public List<Listener> listeners(String port) {
+        List<Listener> listeners = new ArrayList<>();
+        for (ClusterMember member : cluster.members().byNode().values()) {
+            String url = member.clients().get(port);
+            if (url != null) {
+                listeners.add(
+                        new Listener(
+                                member.node(),
+                                parse(AdvertisedAddress.of(url, member.address())),
+                                member.node() == self || cluster.isReachable(member.node())));
+            }
+        }
+        return listeners;
+    }
+
+    private static InetSocketAddress parse(String address) {
+        int colon = address.lastIndexOf(':');
+        return InetSocketAddress.createUnresolved(
+                address.substring(0, colon).replace("[", "").replace("]", ""),
+                Integer.parseInt(address.substring(colon + 1)));
+    }
+
+    @Override
+    public void advertise(Endpoint endpoint) {
+        advertised.put(endpoint.id(), endpoint.url());
+    }
+
+    /// Returns the URLs for this node's membership record.
+    Map<String, String> published(Map<String, String> bound) {
+        Map<String, String> urls = new LinkedHashMap<>(bound);
+        urls.replaceAll(advertised::getOrDefault);
+        return urls;
+    }
+}
