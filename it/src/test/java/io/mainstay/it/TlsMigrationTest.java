@@ -185,6 +185,8 @@ class TlsMigrationTest {
                             "rabbitmq",
                             "rabbitmq-metrics",
                             "kafka-tls",
+                            "rocketmq",
+                            "rocketmq-broker",
                             "zookeeper-tls",
                             "zookeeper-tls-tree-2",
                             "redis",

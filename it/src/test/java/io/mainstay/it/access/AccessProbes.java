@@ -180,7 +180,11 @@ final class AccessProbes {
     }
 
     List<Probe> all() {
-        return Stream.of(basic(), new NacosProbes(node).all(), new RedisProbes(node).all())
+        return Stream.of(
+                        basic(),
+                        new RemotingProbes(node).all(),
+                        new NacosProbes(node).all(),
+                        new RedisProbes(node).all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -431,10 +431,14 @@ public final class BrokerSession {
     }
 
     /// Authorizes a request of a client in a consumer group.
-    public CompletableFuture<QueueConsumer> consumer(ClientChannel channel, String group) {
+    ///
+    /// @param isQuery whether the request only reads members or offsets. It then neither needs nor changes the group's ownership
+    public CompletableFuture<QueueConsumer> consumer(
+            ClientChannel channel, String group, boolean isQuery) {
+        permissions.checkGroup(isQuery ? KafkaAcl.DESCRIBE : KafkaAcl.READ, group);
         GroupKey key = key(group, false);
         GroupMember member = broker.clients().memberOf(key, channel);
-        return authorize(group)
+        return (isQuery ? CompletableFuture.allOf() : authorize(group))
                 .thenCompose(_ -> broker.clients().view(key))
                 .thenApply(view -> new QueueConsumer(broker, this, key, view, member));
     }

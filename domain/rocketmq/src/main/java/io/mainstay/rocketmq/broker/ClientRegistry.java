@@ -57,6 +57,11 @@ public final class ClientRegistry {
         final Map<ClientChannel, Registration> members = new LinkedHashMap<>();
         @Nullable CompletableFuture<GroupView> view;
         long viewNanos;
+
+        /// Whether the latest view had several cohorts, and when such a view was last replaced.
+        volatile boolean isMixed;
+
+        @Nullable Long mixedUntilNanos;
     }
 
     private static final class Client {
@@ -227,6 +232,10 @@ public final class ClientRegistry {
                 }
                 group.view = view;
                 group.viewNanos = clock.nanoTime();
+                if (group.isMixed) {
+                    group.mixedUntilNanos = group.viewNanos;
+                }
+                var _ = view.thenAccept(next -> group.isMixed = next.isMixed());
             }
         }
         var _ =
@@ -234,6 +243,13 @@ public final class ClientRegistry {
                         .thenApply(members -> view.complete(new GroupView(key.name(), members)))
                         .exceptionally(view::completeExceptionally);
         return view;
+    }
+
+    /// Whether the group's members had different subscriptions a few seconds ago.
+    synchronized boolean wasMixed(GroupKey key) {
+        return groups.get(key) instanceof Group group
+                && group.mixedUntilNanos instanceof Long nanos
+                && clock.nanoTime() - nanos < VIEW_NANOS;
     }
 
     /// Returns the members at all reachable nodes by client id, each as of its latest heartbeat.

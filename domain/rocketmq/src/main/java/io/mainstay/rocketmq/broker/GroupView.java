@@ -105,8 +105,12 @@ final class GroupView {
         return cohorts.stream().filter(cohort -> cohort.filters.containsKey(topic)).toList();
     }
 
+    boolean isMixed() {
+        return cohorts.size() > 1;
+    }
+
     boolean isShared(String topic) {
-        return cohorts.size() > 1 && cohortsOf(topic).size() > 1;
+        return isMixed() && cohortsOf(topic).size() > 1;
     }
 
     /// Returns the readers of a shared topic, and none for other topics.
@@ -126,6 +130,10 @@ final class GroupView {
         List<StoredMessage> own = new ArrayList<>();
         long next = read.nextOffset();
         for (StoredMessage stored : read.messages()) {
+            if (position.of(readerOf(member, stored.topic())) > stored.offset()) {
+                // A cohort with the same filter has consumed it, and may have left since.
+                continue;
+            }
             List<Cohort> candidates = candidates(stored);
             if (candidates.stream()
                     .anyMatch(

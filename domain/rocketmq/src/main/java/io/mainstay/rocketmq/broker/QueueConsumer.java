@@ -103,7 +103,9 @@ public final class QueueConsumer {
                 .view(key)
                 .thenCompose(
                         current -> {
-                            if (!current.isShared(topic)
+                            if (!(current.isShared(topic)
+                                            || (!current.isMixed()
+                                                    && broker.clients().wasMixed(key)))
                                     || current.readerOf(self, topic)
                                             == GroupOffsetStore.NO_READER) {
                                 return completedFuture(read);

@@ -5,6 +5,7 @@ import io.mainstay.topics.api.GroupOffsetStore.Commit;
 import io.mainstay.topics.api.GroupOffsetStore.Position;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,7 @@ record ReaderOffsets(long offset, String metadata) {
         }
         SortedMap<Integer, Mark> marks = marks();
         Position before = position();
-        marks.put(commit.reader(), new Mark(commit.offset(), nowMs));
+        marks.replace(commit.reader(), new Mark(commit.offset(), nowMs));
         long slowest = commit.activeReaders().isEmpty() ? commit.offset() : Long.MAX_VALUE;
         for (int reader : commit.activeReaders()) {
             // A member that only follows another one's position must not move it back.
@@ -54,7 +55,7 @@ record ReaderOffsets(long offset, String metadata) {
         }
         marks.values().removeIf(mark -> nowMs - mark.activeMs > RETENTION_MS);
         StringBuilder text = new StringBuilder();
-        if (marks.size() > 1) {
+        if (!marks.keySet().equals(Set.of(commit.reader()))) {
             marks.forEach(
                     (reader, mark) ->
                             text.append(

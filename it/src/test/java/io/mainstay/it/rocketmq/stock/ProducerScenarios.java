@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.RequestCallback;
 import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.SendStatus;
@@ -19,11 +20,12 @@ import org.apache.rocketmq.common.message.MessageExt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /// The features of producers. Each scenario also passes against RocketMQ.
 public final class ProducerScenarios extends StockClients {
@@ -133,14 +135,28 @@ public final class ProducerScenarios extends StockClients {
         DefaultMQProducer replier = producerWithTopic();
         List<MessageExt> received = receive(name);
         DefaultMQProducer requester = producer();
-        FutureTask<Message> reply =
-                new FutureTask<>(() -> requester.request(message("ping"), TIMEOUT.toMillis()));
-        Thread.ofVirtual().start(reply);
+        CompletableFuture<Message> reply = new CompletableFuture<>();
+        // With any broker, the client 5.3.3 reports a null reply as soon as the request is stored.
+        // So its synchronous call fails.
+        requester.request(
+                message("ping"),
+                new RequestCallback() {
+                    @Override
+                    public void onSuccess(Message message) {
+                        Optional.ofNullable(message).ifPresent(reply::complete);
+                    }
+
+                    @Override
+                    public void onException(Throwable failure) {
+                        reply.completeExceptionally(failure);
+                    }
+                },
+                TIMEOUT.toMillis());
 
         replier.send(
                 MessageUtil.createReplyMessage(
                         awaitMessage(received, "ping"), "pong".getBytes(UTF_8)));
 
-        assertThat(body(reply.get())).isEqualTo("pong");
+        assertThat(body(reply.get(1, TimeUnit.MINUTES))).isEqualTo("pong");
     }
 }

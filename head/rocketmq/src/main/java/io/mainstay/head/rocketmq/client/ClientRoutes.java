@@ -2,7 +2,6 @@ package io.mainstay.head.rocketmq.client;
 
 import io.mainstay.head.rocketmq.remoting.RemotingRoutes;
 import io.mainstay.head.rocketmq.remoting.RouteTable;
-import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.broker.Broker;
 
@@ -33,8 +32,9 @@ public final class ClientRoutes {
         routes.addLongPoll(11, PullHandler::pull);
         routes.addLongPoll(361, PullHandler::pull);
         routes.add(14, OffsetHandler::committed);
-        // These clients take every error for "no offset", and would skip to the end of the queue.
-        routes.hideErrors(14, RemotingCommand::isBeforeVersion5);
+        // These clients may take any error for "no offset", and would skip to the end of the queue.
+        routes.hideErrors(
+                14, request -> request.isBeforeVersion5() || !request.language().equals("JAVA"));
         routes.add(15, OffsetHandler::commit);
         routes.add(29, OffsetHandler::offsetForTime);
         routes.add(30, OffsetHandler::maxOffset);

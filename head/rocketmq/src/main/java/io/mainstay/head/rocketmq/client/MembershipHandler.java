@@ -196,7 +196,7 @@ final class MembershipHandler {
                 .channel()
                 .eventLoop()
                 .schedule(() -> delay.complete(true), LAST_COMMITS_MS, TimeUnit.MILLISECONDS);
-        return delay.thenCompose(_ -> call.consumer(group))
+        return delay.thenCompose(_ -> call.query(group))
                 .thenCompose(QueueConsumer::flushOffsets)
                 .handle(
                         (_, _) -> {
@@ -207,7 +207,7 @@ final class MembershipHandler {
 
     static CompletableFuture<RemotingCommand> listConsumers(RemotingCall call) {
         String group = call.request().text("consumerGroup");
-        return call.consumer(group)
+        return call.query(group)
                 .thenApply(QueueConsumer::peers)
                 .thenApply(
                         ids ->

@@ -33,7 +33,7 @@ final class OffsetHandler {
 
     static CompletableFuture<RemotingCommand> committed(RemotingCall call) {
         CompletableFuture<TopicView> found = topic(call, KafkaAcl.DESCRIBE);
-        return call.consumer(call.request().text("consumerGroup"))
+        return call.query(call.request().text("consumerGroup"))
                 .thenCompose(
                         consumer ->
                                 found.thenCompose(topic -> consumer.committed(topic, queue(call))))

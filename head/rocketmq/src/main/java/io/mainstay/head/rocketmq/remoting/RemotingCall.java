@@ -13,6 +13,11 @@ public record RemotingCall(
         RemotingCommand request, BrokerSession session, RemotingConnection connection) {
     /// Authorizes the sender in a consumer group. The results for one connection and group complete in call order, so that a commit is not overtaken by an older one, or by an unlock. Event loop.
     public CompletableFuture<QueueConsumer> consumer(String group) {
-        return connection.inOrder(group, session.consumer(connection.client(), group));
+        return connection.inOrder(group, session.consumer(connection.client(), group, false));
+    }
+
+    /// Like [#consumer], for a request that only reads the group's members or offsets.
+    public CompletableFuture<QueueConsumer> query(String group) {
+        return connection.inOrder(group, session.consumer(connection.client(), group, true));
     }
 }

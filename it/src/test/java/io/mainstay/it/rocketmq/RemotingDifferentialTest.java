@@ -1,0 +1,317 @@
+package io.mainstay.it.rocketmq;
+
+import static io.mainstay.it.rocketmq.RemotingWireClient.idOf;
+import static io.mainstay.it.rocketmq.RemotingWireClient.lockBody;
+import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
+import static io.mainstay.it.rocketmq.RemotingWireClient.sendFields;
+
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.ExamplePaths;
+import io.mainstay.it.rocketmq.stock.ConsumerScenarios;
+import io.mainstay.it.rocketmq.stock.ProducerScenarios;
+import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.testkit.RocketMqServerProcess;
+
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/// Sends the same requests to a node and to RocketMQ 5.3.3, and compares the responses. Also runs the scenarios of [RemotingClientsTest] against RocketMQ.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class RemotingDifferentialTest {
+    private static final Set<String> COMPARED_FIELDS =
+            Set.of(
+                    "queueId",
+                    "queueOffset",
+                    "offset",
+                    "nextBeginOffset",
+                    "minOffset",
+                    "maxOffset",
+                    "transactionId");
+
+    /// The bookkeeping of RocketMQ's store, which the protocol page lists.
+    private static final Set<String> IGNORED_PROPERTIES =
+            Set.of("MSG_REGION", "TRACE_ON", "REAL_TOPIC", "REAL_QID", "WAIT");
+
+    @AutoClose private static RocketMqServerProcess real;
+    @AutoClose private static EmbeddedNode node;
+
+    /// Runs against one server.
+    private interface Script {
+        void run(Recorder server) throws Exception;
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path home) throws IOException {
+        real =
+                RocketMqServerProcess.start(
+                        ExamplePaths.rocketMqPeer(),
+                        home.resolve("real"),
+                        "transactionTimeOut=1000",
+                        "transactionCheckInterval=2000",
+                        "brokerFastFailureEnable=false");
+        node = EmbeddedNode.start(home.resolve("node"));
+    }
+
+    @TestFactory
+    List<DynamicTest> scenariosPassAgainstRocketMq() {
+        List<DynamicTest> tests = new ArrayList<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(12)) {
+            for (RocketMqClientVersion version : RocketMqClientVersion.values()) {
+                tests.addAll(
+                        version.start(ConsumerScenarios.class, real.nameServerAddress(), threads));
+                tests.addAll(
+                        version.start(ProducerScenarios.class, real.nameServerAddress(), threads));
+            }
+        }
+        return tests;
+    }
+
+    @Test
+    void randomSendsPullsAndCommits() throws Exception {
+        compare(
+                server -> {
+                    Random random = new Random(1);
+                    List<String> filters =
+                            List.of(
+                                    "*",
+                                    "t0",
+                                    "t1 || t2",
+                                    "none",
+                                    "n > 6&expressionType=SQL92",
+                                    "TAGS = 't1' OR n BETWEEN 2 AND 3&expressionType=SQL92");
+                    for (int i = 0; i < 100; i++) {
+                        server.call(
+                                310,
+                                sendFields(
+                                                "random",
+                                                "UNIQ_KEY:u%d,TAGS:t%d,n:%d"
+                                                        .formatted(
+                                                                i,
+                                                                random.nextInt(3),
+                                                                random.nextInt(10)))
+                                        + "&h="
+                                        + random.nextInt(),
+                                "body " + i);
+                    }
+                    server.awaitEnd("random", 100);
+                    for (int i = 0; i < 500; i++) {
+                        String queue = queueFields("g" + random.nextInt(3), "random");
+                        server.call(
+                                11,
+                                queue
+                                        + "&queueOffset=%d&maxMsgNums=%d&subscription=%s"
+                                                .formatted(
+                                                        random.nextInt(101),
+                                                        1 + random.nextInt(32),
+                                                        filters.get(
+                                                                random.nextInt(filters.size()))),
+                                "");
+                        server.call(
+                                14 + random.nextInt(2),
+                                queue + "&commitOffset=" + random.nextInt(100),
+                                "");
+                    }
+                });
+    }
+
+    @Test
+    void boundariesAndErrors() throws Exception {
+        compare(
+                server -> {
+                    server.call(310, sendFields("edges", "UNIQ_KEY:a,empty:"), "a");
+                    server.call(
+                            10,
+                            "producerGroup=p&topic=edges&defaultTopic=TBW102&defaultTopicQueueNums=4&queueId=0&sysFlag=0&bornTimestamp=5&flag=1&properties=UNIQ_KEY\1b",
+                            "b");
+                    server.awaitEnd("edges", 2);
+                    server.call(310, sendFields("edges", "") + "&e=4", "no such queue");
+                    server.call(310, sendFields("bad topic", ""), "a");
+                    server.call(310, sendFields("TBW102", ""), "a");
+                    server.call(310, sendFields("edges", "TIMER_DELAY_MS:soon"), "a");
+                    server.call(310, sendFields("edges", "large:" + "x".repeat(33_000)), "a");
+                    server.call(310, sendFields("edges", ""), "x".repeat((4 << 20) + 1));
+                    String queue = queueFields("edges", "edges");
+                    for (String change :
+                            List.of(
+                                    "",
+                                    "queueOffset=-1",
+                                    "queueOffset=2",
+                                    "queueOffset=3",
+                                    "queueId=1",
+                                    "queueId=1&queueOffset=5",
+                                    "queueId=4",
+                                    "topic=missing",
+                                    "maxMsgBytes=1",
+                                    "subscription=a >&expressionType=SQL92")) {
+                        server.call(11, queue + "&" + change, "");
+                    }
+                    for (String change :
+                            List.of(
+                                    "timestamp=0",
+                                    "timestamp=9000000000000",
+                                    "timestamp=0&boundaryType=UPPER",
+                                    "timestamp=9000000000000&boundaryType=UPPER",
+                                    "timestamp=0&queueId=1")) {
+                        server.call(29, queue + "&" + change, "");
+                    }
+                    server.call(14, queue, "");
+                    server.call(14, queue + "&setZeroIfNotFound=false", "");
+                    server.call(15, queue + "&topic=missing", "");
+                    server.call(31, queue, "");
+                    server.call(
+                            46,
+                            "",
+                            "{'subscriptionData':{'topic':'edges','expressionType':'SQL92','subString':'a >'}}");
+                    server.call(
+                            325,
+                            sendFields("DefaultCluster_REPLY_TOPIC", "REPLY_TO_CLIENT:nobody"),
+                            "a");
+                    server.call(9_999, "", "");
+                });
+    }
+
+    @Test
+    void membersAndLocks() throws Exception {
+        compare(
+                server -> {
+                    server.call(310, sendFields("locks", "UNIQ_KEY:a"), "a");
+                    server.call(38, "consumerGroup=locks", "");
+                    server.wire.heartbeat("c1", "locks", "locks");
+                    server.call(38, "consumerGroup=locks", "");
+                    Random random = new Random(2);
+                    for (int i = 0; i < 50; i++) {
+                        server.call(
+                                41 + random.nextInt(2),
+                                "",
+                                lockBody(
+                                        "c" + random.nextInt(3),
+                                        "locks" + random.nextInt(2),
+                                        "locks"));
+                    }
+                    server.call(35, "clientID=c1&consumerGroup=locks", "");
+                    server.call(38, "consumerGroup=locks", "");
+                });
+    }
+
+    @Test
+    void heldMessagesRetriesAndDeadLetters() throws Exception {
+        compare(
+                server -> {
+                    RemotingCommand half =
+                            server.wire.send(
+                                    "held", "UNIQ_KEY:h,TRAN_MSG:true,PGROUP:held", "half");
+                    server.call(
+                            37,
+                            "producerGroup=held&commitOrRollback=8&msgId=h&commitLogOffset=%d&tranStateTableOffset=%s"
+                                    .formatted(idOf(half), half.getExtFields().get("queueOffset")),
+                            "");
+                    server.wire.send("held", "UNIQ_KEY:d,DELAY:1,TAGS:t", "delayed");
+                    long id = server.pullAll("held", 2).getLast().getCommitLogOffset();
+                    server.call(36, "group=held&delayLevel=1&maxReconsumeTimes=1&offset=" + id, "");
+                    id = server.pullAll("%RETRY%held", 1).getLast().getCommitLogOffset();
+                    server.call(36, "group=held&delayLevel=1&maxReconsumeTimes=1&offset=" + id, "");
+                    server.call(
+                            310,
+                            sendFields("%RETRY%held", "UNIQ_KEY:r,DELAY:3") + "&j=3&l=2",
+                            "exhausted");
+                    server.pullAll("%DLQ%held", 2);
+                });
+    }
+
+    private static void compare(Script script) throws Exception {
+        List<String> expected = transcript(real.brokerAddress(), script);
+        List<String> actual = transcript(node.rocketMqAddress(), script);
+        SoftAssertions softly = new SoftAssertions();
+        for (int i = 0; i < expected.size() && softly.errorsCollected().size() < 10; i++) {
+            softly.assertThat(actual.get(i)).isEqualTo(expected.get(i));
+        }
+        softly.assertAll();
+    }
+
+    private static List<String> transcript(String address, Script script) throws Exception {
+        try (RemotingWireClient wire = new RemotingWireClient(address)) {
+            Recorder recorder = new Recorder(wire, new ArrayList<>());
+            script.run(recorder);
+            return recorder.lines;
+        }
+    }
+
+    private record Recorder(RemotingWireClient wire, List<String> lines) {
+        RemotingCommand call(int code, String fields, String body) throws Exception {
+            RemotingCommand response = wire.call(code, fields, body);
+            Map<String, String> result =
+                    new TreeMap<>(Objects.requireNonNullElse(response.getExtFields(), Map.of()));
+            result.keySet().retainAll(COMPARED_FIELDS);
+            Object content =
+                    code == 11 && response.getCode() == 0
+                            ? RemotingWireClient.messages(response).stream()
+                                    .map(Recorder::describe)
+                                    .toList()
+                            : RemotingWireClient.text(response);
+            // The ids in these requests differ.
+            String request =
+                    code == 36 || code == 37
+                            ? ""
+                            : fields.substring(Math.max(0, fields.length() - 70));
+            lines.add(
+                    "%d %s → %d %s %s"
+                            .formatted(code, request, response.getCode(), result, content));
+            return response;
+        }
+
+        private static List<Object> describe(MessageExt message) {
+            Map<String, String> properties = new TreeMap<>(message.getProperties());
+            properties.keySet().removeAll(IGNORED_PROPERTIES);
+            properties.replace("ORIGIN_MESSAGE_ID", "present");
+            if (message.getReconsumeTimes() > 0) {
+                properties.remove("DELAY");
+            }
+            return List.of(
+                    message.getTopic(),
+                    message.getQueueOffset(),
+                    message.getFlag(),
+                    message.getBornTimestamp(),
+                    message.getReconsumeTimes(),
+                    message.getBodyCRC(),
+                    StockClients.body(message),
+                    properties);
+        }
+
+        /// RocketMQ indexes messages after it has acknowledged them.
+        void awaitEnd(String topic, long end) {
+            StockClients.await()
+                    .until(
+                            () ->
+                                    Long.parseLong(
+                                                    wire.call(30, queueFields("g", topic))
+                                                            .getExtFields()
+                                                            .get("offset"))
+                                            == end);
+        }
+
+        List<MessageExt> pullAll(String topic, long end) throws Exception {
+            awaitEnd(topic, end);
+            return RemotingWireClient.messages(call(11, queueFields("held", topic), ""));
+        }
+    }
+}

@@ -1,0 +1,332 @@
+package io.mainstay.it.rocketmq;
+
+import static io.mainstay.it.rocketmq.RemotingWireClient.queueFields;
+import static io.mainstay.it.rocketmq.RemotingWireClient.sendFields;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.Delivery;
+
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.rocketmq.stock.StockClients;
+import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestHttp;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.compression.CompressionType;
+import org.apache.rocketmq.common.compression.CompressorFactory;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Tests the remoting port's limits and encodings, and the records that it shares with other protocols.
+@Timeout(180)
+class RemotingProtocolTest {
+    private static EmbeddedNode node;
+
+    @AutoClose private RemotingWireClient wire;
+
+    @BeforeAll
+    static void start(@TempDir Path home) throws Exception {
+        TestCertificate certificate = TestCertificate.create(home.resolve("tls"), "EC");
+        node =
+                EmbeddedNode.start(
+                        home,
+                        "tls.certificate=" + certificate.certificate(),
+                        "tls.key=" + certificate.key(),
+                        "tls.allow-plaintext=true");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        wire = new RemotingWireClient(node.rocketMqAddress());
+    }
+
+    private static String get(String path) throws Exception {
+        return TestHttp.get(node.httpUrl().replace("https:", "http:") + path).body();
+    }
+
+    private static Map<String, Object> kafka(String key, String value) {
+        return Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + node.kafkaPort(),
+                "compression.type",
+                "gzip",
+                key,
+                value);
+    }
+
+    @Test
+    void timersAreDeliveredOrRecalledOverTls() throws Exception {
+        try (StockClients clients = new StockClients(node.rocketMqAddress(), "timers")) {
+            DefaultMQProducer producer = new DefaultMQProducer("timers");
+            producer.setUseTLS(true);
+            clients.start(producer);
+            Message distant = clients.message("next year");
+            distant.setDelayTimeSec(Duration.ofDays(365).toSeconds());
+            SendResult sent = producer.send(distant);
+            Message soon = clients.message("soon");
+            soon.setDeliverTimeMs(System.currentTimeMillis() + 300);
+            StockClients.sendByKey(producer, soon, 0);
+
+            assertThat(producer.recallMessage("timers", sent.getRecallHandle()))
+                    .isEqualTo(sent.getMsgId());
+            assertThatThrownBy(() -> producer.recallMessage("timers", sent.getRecallHandle()))
+                    .isInstanceOf(MQBrokerException.class);
+            assertThat(wire.poll("timers", 0).getFirst().getStoreTimestamp())
+                    .isGreaterThanOrEqualTo(soon.getDeliverTimeMs());
+        }
+    }
+
+    @Test
+    void kafkaReadsMessagesAndRocketMqReadsCommittedRecords() throws Exception {
+        wire.send("shop%orders", "TAGS:paid,KEYS:o1", "from rocketmq");
+        try (var producer =
+                        new KafkaProducer<>(
+                                kafka("transactional.id", "t"),
+                                new StringSerializer(),
+                                new StringSerializer());
+                var consumer =
+                        new KafkaConsumer<>(
+                                kafka("auto.offset.reset", "earliest"),
+                                new StringDeserializer(),
+                                new StringDeserializer())) {
+            consumer.assign(List.of(new TopicPartition("shop.orders", 0)));
+            var record = consumer.poll(StockClients.TIMEOUT).iterator().next();
+            assertThat(List.of(record.key(), record.value()))
+                    .containsExactly("o1", "from rocketmq");
+            assertThat(record.headers().lastHeader("TAGS").value())
+                    .asString(UTF_8)
+                    .isEqualTo("paid");
+
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("shop.orders", 0, "o2", "aborted")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(
+                    new ProducerRecord<>(
+                            "shop.orders",
+                            0,
+                            "o3",
+                            "from kafka",
+                            List.of(new RecordHeader("TAGS", "sent".getBytes(UTF_8)))));
+            producer.commitTransaction();
+        }
+
+        MessageExt got = wire.poll("shop%orders", 1).getFirst();
+
+        assertThat(List.of(StockClients.body(got), got.getKeys(), got.getTags()))
+                .containsExactly("from kafka", "o3", "sent");
+        assertThat(
+                        wire.call(
+                                        36,
+                                        "group=g&delayLevel=-1&offset="
+                                                + got.getCommitLogOffset()
+                                                + "&originMsgId="
+                                                + got.getMsgId())
+                                .getCode())
+                .isZero();
+        assertThat(wire.poll("%DLQ%g", 0).getFirst().getMsgId()).isEqualTo(got.getMsgId());
+    }
+
+    @Test
+    void amqpStreamSharesTheTopic() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.amqpPort());
+        try (var connection = factory.newConnection()) {
+            var channel = connection.createChannel();
+            channel.queueDeclare(
+                    "events",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-queue-type", "stream", "x-topic", "events"));
+            wire.call(310, sendFields("events", "TAGS:a") + "&d=1", "from rocketmq");
+            CompletableFuture<Delivery> first = new CompletableFuture<>();
+            channel.basicQos(1);
+            channel.basicConsume(
+                    "events",
+                    false,
+                    Map.of("x-stream-offset", "first"),
+                    (_, delivery) -> first.complete(delivery),
+                    _ -> {});
+            channel.basicPublish(
+                    "",
+                    "events",
+                    new AMQP.BasicProperties.Builder().headers(Map.of("TAGS", "b")).build(),
+                    "from amqp".getBytes(UTF_8));
+
+            assertThat(first.get().getBody()).asString(UTF_8).isEqualTo("from rocketmq");
+            assertThat(first.get().getProperties().getHeaders().get("TAGS")).hasToString("a");
+            assertThat(wire.poll("events", 1).getFirst().getTags()).isEqualTo("b");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(CompressionType.class)
+    void bodiesAreDecompressedUpToTheLimit(CompressionType type) throws Exception {
+        String fields = sendFields(type.name(), "") + "&f=" + (type.getCompressionFlag() | 1);
+        var compressor = CompressorFactory.getCompressor(type);
+        wire.binary();
+
+        assertThat(
+                        wire.call(310, fields, compressor.compress(new byte[(4 << 20) + 1], 5))
+                                .getCode())
+                .isEqualTo(13);
+        assertThat(wire.call(310, fields, "not compressed").getCode()).isEqualTo(13);
+        assertThat(wire.call(310, fields, compressor.compress(new byte[5_000], 5)).getCode())
+                .isZero();
+        assertThat(wire.poll(type.name(), 0).getFirst().getBody()).isEqualTo(new byte[5_000]);
+    }
+
+    @Test
+    void floodOfOneWaySendsIsStoredInOrderEvenIfTheClientCloses() throws Exception {
+        int count = 10_000;
+        try (RemotingWireClient flood = new RemotingWireClient(node.rocketMqAddress())) {
+            for (int i = 0; i < count; i++) {
+                var request =
+                        flood.request(310, sendFields("flood", "") + "&h=" + i, new byte[2_000]);
+                request.markOnewayRPC();
+                flood.write(request);
+            }
+        }
+
+        for (int next = 0; next < count; ) {
+            for (MessageExt message : wire.poll("flood", next)) {
+                assertThat(message.getFlag()).isEqualTo(next++);
+            }
+        }
+    }
+
+    @Test
+    void pollsOfAClientThatDoesNotReadLoadFewMessages() throws Exception {
+        wire.send("unread", "", "first");
+        double before = metric("rocketmq_messages_delivered_total");
+        try (RemotingWireClient slow = new RemotingWireClient(node.rocketMqAddress())) {
+            for (int i = 0; i < 500; i++) {
+                slow.write(
+                        slow.request(
+                                11,
+                                queueFields("slow", "unread") + "&sysFlag=6&queueOffset=1",
+                                null));
+            }
+            StockClients.await().until(() -> metric("rocketmq_polls_waiting") == 500);
+            wire.call(310, sendFields("unread", ""), new byte[1 << 20]);
+
+            assertThat(wire.poll("unread", 1)).hasSize(1);
+            assertThat(slow.nextResponse().getCode()).isZero();
+            assertThat(metric("rocketmq_messages_delivered_total") - before).isBetween(2.0, 100.0);
+        }
+    }
+
+    private static double metric(String name) throws Exception {
+        String line =
+                get("/metrics")
+                        .lines()
+                        .filter(each -> each.startsWith(name))
+                        .findFirst()
+                        .orElseThrow();
+        return Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    }
+
+    @Test
+    void failedOffsetQueryOfVersion4GetsNoResponse() throws Exception {
+        assertThat(wire.call(14, queueFields("bad name", "any")).getCode()).isEqualTo(29);
+
+        wire.write(wire.asVersion4().request(14, queueFields("bad name", "any"), null));
+
+        assertThat(wire.call(9_999, "").getCode()).isEqualTo(3);
+    }
+
+    @Test
+    void groupSettingStopsConsumption() throws Exception {
+        wire.send("paused", "", "a");
+        try (Admin admin = Admin.create(kafka("client.id", "admin"))) {
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    new ConfigResource(ConfigResource.Type.GROUP, "paused"),
+                                    List.of(
+                                            new AlterConfigOp(
+                                                    new ConfigEntry(
+                                                            "rocketmq.consume.enable", "false"),
+                                                    AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
+
+        assertThat(wire.call(11, queueFields("paused", "paused")).getCode()).isEqualTo(16);
+    }
+
+    @Test
+    void recreatedTopicHasNeitherOldOffsetsNorOldIds() throws Exception {
+        long id = RemotingWireClient.idOf(wire.send("again", "", "old"));
+        assertThat(wire.call(15, queueFields("g", "again") + "&commitOffset=1").getCode()).isZero();
+        try (Admin admin = Admin.create(kafka("client.id", "admin"))) {
+            admin.deleteTopics(List.of("again")).all().get();
+        }
+        wire.send("again", "", "new");
+
+        assertThat(wire.call(14, queueFields("g", "again")).getExtFields())
+                .containsEntry("offset", "0");
+        assertThat(wire.call(36, "group=g&offset=" + id).getCode()).isEqualTo(1);
+    }
+
+    @Test
+    void connectionIsListedWithItsClientId() throws Exception {
+        wire.heartbeat("10.0.0.1@listed", "listed", "any");
+
+        StockClients.await()
+                .untilAsserted(
+                        () ->
+                                assertThat(get("/api/v1/traffic/connections"))
+                                        .contains("10.0.0.1@listed", "rocketmq"));
+    }
+
+    @Test
+    void oversizedFrameClosesTheConnection() throws Exception {
+        wire.write(new byte[] {127, 0, 0, 0, 0, 0, 0, 0});
+
+        assertThatThrownBy(wire::nextResponse).isInstanceOf(EOFException.class);
+    }
+}
