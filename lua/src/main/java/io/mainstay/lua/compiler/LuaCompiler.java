@@ -72,17 +72,14 @@ public final class LuaCompiler {
 
     private void block() {
         int scope = function.localCount();
-        lexer.enterNested();
         statements();
-        lexer.leaveNested();
         function.closeScope(scope);
     }
 
     private void statements() {
         lexer.enterNested();
         for (boolean last = false; !last && !BLOCK_ENDS.contains(lexer.kind()); lexer.accept(";")) {
-            last = lexer.isAt("return") || lexer.isAt("break");
-            statement();
+            last = lexer.isAt("return") || lexer.isAt("break"); lexer.enterNested(); statement(); lexer.leaveNested();
         }
         lexer.leaveNested();
     }
