@@ -11,6 +11,7 @@ import { Nodes } from "./nodes";
 import { Overview } from "./overview";
 import { Queue } from "./queue";
 import { Queues } from "./queues";
+import { Redis } from "./redis/keys";
 import { Registry } from "./registry";
 import { Routes } from "./routes";
 import { Topics } from "./topics";
@@ -47,6 +48,7 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "jobs", title: "Jobs", section: "Workflows", needsUser: true, render: ([name = ""]) => <Jobs name={name} /> },
 
   { name: "coordination", title: "Coordination", section: "Data", render: (names) => <Coordination names={names} /> },
+  { name: "redis", title: "Redis", section: "Data", needsUser: true, render: ([database = ""]) => <Redis number={Number(database)} /> },
 
   { name: "nodes", title: "Nodes", section: "Cluster", render: () => <Nodes /> },
   { name: "connections", title: "Connections", section: "Cluster", needsUser: true, render: ([id = ""]) => <Connections id={id} /> },

@@ -1189,6 +1189,29 @@ export interface ChangedUser {
   revision: number;
 }
 /**
+ * An access key, without its secret.
+ */
+export interface AccessKey {
+  id: string;
+  user: string;
+  /**
+   * The Unix time at which the secret was set.
+   */
+  changedMs: number;
+}
+/**
+ * An access key that was just created or changed.
+ */
+export interface ChangedAccessKey {
+  id: string;
+  user: string;
+  /**
+   * Present only if the node generated it. It cannot be read again.
+   */
+  secret?: string;
+  revision: number;
+}
+/**
  * A token that was just created. It cannot be read again.
  */
 export interface CreatedToken {
@@ -2956,6 +2979,95 @@ export interface Removed {
 export interface Cache {
   name: string;
   keys: number;
+}
+/**
+ * The memory of the whole keyspace, and the databases of one namespace.
+ */
+export interface RedisStatus {
+  usedBytes: number;
+  maxBytes: number;
+  automaticLimit: boolean;
+  databases: RedisDatabase[];
+}
+/**
+ * A Redis database.
+ */
+export interface RedisDatabase {
+  number: number;
+  keys: number;
+  /**
+   * The number of keys with a TTL.
+   */
+  expires: number;
+  bytes: number;
+  eviction: "noeviction" | "allkeys-lrm" | "allkeys-random" | "volatile-lrm" | "volatile-random" | "volatile-ttl";
+}
+/**
+ * A Redis key.
+ */
+export interface RedisKey {
+  /**
+   * Truncated after 4 KiB.
+   */
+  name: string;
+  type: "string" | "hash" | "list" | "set" | "zset" | "stream";
+  /**
+   * Absent if the key does not expire.
+   */
+  ttlMs?: number;
+  bytes: number;
+}
+/**
+ * One step of a scan.
+ */
+export interface RedisKeys {
+  items: RedisKey[];
+  /**
+   * Absent on the last page.
+   */
+  cursor?: string;
+}
+/**
+ * A string, or an element of a collection.
+ */
+export interface RedisElement {
+  /**
+   * The field, index, score or entry id. Empty for a string and a set.
+   */
+  label: string;
+  value: string;
+  /**
+   * A string is truncated after 64 KiB, and an element after 4 KiB.
+   */
+  truncated: boolean;
+}
+/**
+ * One page of a value.
+ */
+export interface RedisValue {
+  key: RedisKey;
+  /**
+   * The bytes of a string, or the number of elements.
+   */
+  length: number;
+  items: RedisElement[];
+  /**
+   * Absent on the last page.
+   */
+  cursor?: string;
+}
+/**
+ * The results of an import batch.
+ */
+export interface RedisImport {
+  /**
+   * For each command its integer reply, the size of its array, or 0.
+   */
+  results: number[];
+  /**
+   * The time of the keyspace.
+   */
+  timeMs: number;
 }
 /**
  * A key of a shared cache.

@@ -1,5 +1,6 @@
 package io.mainstay.cli;
 
+import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
@@ -47,7 +48,7 @@ public final class AdminCliMain {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new)
+                        .add("document", DocumentCli::new).add("redis", RedisCli::new)
                         .add("transaction", TransactionCli::new)
                         .add("job", JobCli::new)
                         .add("backup", BackupCommand::new)

@@ -15,24 +15,25 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /// Creates an `SSLContext` that trusts only the certificates in one PEM file.
-final class CaTrustLoader {
+public final class CaTrustLoader {
 
     private CaTrustLoader() {}
 
-    static SSLContext load(String file) {
+    /// @param option the option that named the file, for error messages
+public static SSLContext load(String option, String file) {
         Collection<? extends Certificate> certificates;
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             certificates = CertificateFactory.getInstance("X.509").generateCertificates(in);
         } catch (IOException | GeneralSecurityException | InvalidPathException e) {
-            throw invalidCaFile(file, e.toString(), e);
+            throw invalidCaFile(option, file, e.toString(), e);
         }
         if (certificates.isEmpty()) {
-            throw invalidCaFile(file, "the file contains no certificate", null);
+            throw invalidCaFile(option, file, "the file contains no certificate", null);
         }
         try {
             return sslContext(certificates);
         } catch (IOException | GeneralSecurityException e) {
-            throw invalidCaFile(file, e.toString(), e);
+            throw invalidCaFile(option, file, e.toString(), e);
         }
     }
 
@@ -52,9 +53,9 @@ final class CaTrustLoader {
     }
 
     private static CliException invalidCaFile(
-            String file, String reason, @org.jspecify.annotations.Nullable Exception cause) {
+            String option, String file, String reason, @org.jspecify.annotations.Nullable Exception cause) {
         String message =
-                "--ca is \"" + file + "\", allowed: a PEM file with certificates (" + reason + ")";
+                option + " is \"" + file + "\", allowed: a PEM file with certificates (" + reason + ")";
         return cause == null
                 ? new CliException(ExitCode.USAGE, message)
                 : new CliException(ExitCode.USAGE, message, cause);

@@ -16,7 +16,8 @@ public enum CommandSubject {
     TOPICS("Topics", "topic group"),
     TRANSACTIONS("Transactions and jobs", "transaction job"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
-    SECURITY("Security", "user permission access team namespace"),
+    REDIS("Redis", "redis"),
+SECURITY("Security", "user permission access team namespace"),
     TOOLS("Command line", "server completion version");
 
     private final String title;

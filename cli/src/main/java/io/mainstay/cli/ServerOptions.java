@@ -76,7 +76,7 @@ public final class ServerOptions {
                 authorization(resolved),
                 resolved.ca() == null || resolved.ca().isBlank()
                         ? null
-                        : CaTrustLoader.load(resolved.ca()),
+                        : CaTrustLoader.load("--ca", resolved.ca()),
                 Duration.ofSeconds(timeoutSeconds));
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.server;
 
+import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -115,7 +116,7 @@ public final class Main implements Runnable {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new)
+                        .add("document", DocumentCli::new).add("redis", RedisCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)

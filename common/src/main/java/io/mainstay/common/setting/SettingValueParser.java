@@ -17,8 +17,6 @@ final class SettingValueParser {
     static final int MAX_TEXT = 1_024;
     static final int MAX_ENTRIES = 64;
 
-    private static final Map<String, Integer> SHIFTS =
-            Map.of("kib", 10, "mib", 20, "gib", 30, "k", 10, "m", 20, "g", 30);
 
     private static final Pattern RATIO = Pattern.compile("0(\\.[0-9]{1,12})?|1(\\.0{1,12})?");
 
@@ -67,23 +65,7 @@ final class SettingValueParser {
     /// @throws NumberFormatException if `text` is not a number
     static long number(Setting setting, String text) {
         String digits = text.strip().replace("_", "");
-        if (!setting.unit().equals("bytes")) {
-            return Long.parseLong(digits);
-        }
-        int end = 0;
-        while (end < digits.length() && Character.isDigit(digits.charAt(end))) {
-            end++;
-        }
-        String suffix = digits.substring(end).strip().toLowerCase(Locale.ROOT);
-        Integer shift = suffix.isEmpty() ? Integer.valueOf(0) : SHIFTS.get(suffix);
-        if (shift == null) {
-            throw new NumberFormatException("unknown suffix " + suffix);
-        }
-        try {
-            return Math.multiplyExact(Long.parseLong(digits.substring(0, end)), 1L << shift);
-        } catch (ArithmeticException tooLarge) {
-            throw (NumberFormatException) new NumberFormatException(text).initCause(tooLarge);
-        }
+        return setting.unit().equals("bytes") ? ByteSize.parse(digits) : Long.parseLong(digits);
     }
 
     static List<String> list(String text) {

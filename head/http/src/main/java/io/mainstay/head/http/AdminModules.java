@@ -1,5 +1,6 @@
 package io.mainstay.head.http;
 
+import io.mainstay.head.http.redis.RedisRoutes;
 import io.mainstay.head.http.access.AccessRoutes;
 import io.mainstay.head.http.cluster.ClusterRoutes;
 import io.mainstay.head.http.coordination.CoordinationRoutes;
@@ -29,7 +30,7 @@ final class AdminModules {
                     RegistryRoutes::of,
                     MessagingRoutes::of,
                     TopicRoutes::of,
-                    CoordinationRoutes::of,
+                    CoordinationRoutes::of, RedisRoutes::of,
                     GatewayRoutes::of,
                     DocumentRoutes::of,
                     TransactionRoutes::of);

@@ -34,6 +34,8 @@ tags:
     description: Namespaces and their quotas.
   - name: registry
     description: Services and their instances.
+  - name: redis
+    description: The Redis keyspace. Keys and values are UTF-8 text in which `\xNN` stands for one byte.
   - name: documents
     description: Configuration documents. Their namespaces need not be created.
   - name: transactions
@@ -1453,6 +1455,156 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    get:
+      tags: [redis]
+      operationId: redisStatus
+      summary: Returns the memory of the keyspace and the namespace's databases. Requires the VIEWER role.
+      responses:
+        "200":
+          description: The status.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisStatus" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/memory:
+    put:
+      tags: [redis]
+      operationId: setRedisMemoryLimit
+      summary: Sets the memory limit of all namespaces together. Requires an OPERATOR that is not bound to namespaces.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [maxBytes]
+              properties:
+                maxBytes: { type: integer, minimum: 0, description: 0 for a quarter of the smallest heap in the cluster. }
+      responses:
+        "200":
+          description: The limit is set.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+    put:
+      tags: [redis]
+      operationId: setRedisEviction
+      summary: Sets the eviction policy of a database. Requires the OPERATOR role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [eviction]
+              properties:
+                eviction: { type: string, enum: [noeviction, allkeys-lrm, allkeys-random, volatile-lrm, volatile-random, volatile-ttl] }
+      responses:
+        "200":
+          description: The policy is set.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}/keys:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+    get:
+      tags: [redis]
+      operationId: redisKeys
+      summary: Lists keys as SCAN does. Requires the VIEWER or SERVICE role.
+      parameters:
+        - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
+        - { name: match, in: query, description: A glob pattern., schema: { type: string, default: "*" } }
+        - { name: count, in: query, description: The approximate number of keys to examine., schema: { type: integer, default: 100, maximum: 1000 } }
+      responses:
+        "200":
+          description: The matches among the examined keys, which may be none although more follow.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisKeys" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}/key:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+      - { name: name, in: query, required: true, description: The key., schema: { type: string } }
+    get:
+      tags: [redis]
+      operationId: redisValue
+      summary: Returns a key with about 100 of its elements. Requires the VIEWER or SERVICE role.
+      parameters:
+        - { name: cursor, in: query, description: The cursor of the previous response., schema: { type: string } }
+      responses:
+        "200":
+          description: One page of the value.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisValue" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [redis]
+      operationId: deleteRedisKey
+      summary: Deletes a key. Requires the OPERATOR or SERVICE role.
+      responses:
+        "200":
+          description: The key is deleted.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/redis/databases/{database}/import:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - { name: database, in: path, required: true, description: The database number., schema: { type: integer, minimum: 0, maximum: 15 } }
+    post:
+      tags: [redis]
+      operationId: importRedisKeys
+      summary: Runs a batch of `mainstay redis import`. As in EXEC, a command that fails does not undo the others. Requires the OPERATOR or SERVICE role.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [commands]
+              properties:
+                commands:
+                  type: array
+                  maxItems: 10000
+                  items:
+                    type: object
+                    required: [name]
+                    properties:
+                      name: { type: string, enum: [DEL, APPEND, HSET, SADD, RPUSH, ZADD, XADD, XSETID, XGROUP, XCLAIM, PEXPIREAT, DBSIZE, STRLEN, HLEN, SCARD, LLEN, ZCARD, XLEN] }
+                      arguments: { type: array, items: { type: string, contentEncoding: base64 } }
+      responses:
+        "200":
+          description: All commands succeeded.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RedisImport" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs:
     parameters:
@@ -5922,6 +6074,65 @@ components:
       properties:
         name: { type: string }
         keys: { type: integer }
+    RedisStatus:
+      description: The memory of the whole keyspace, and the databases of one namespace.
+      type: object
+      required: [usedBytes, maxBytes, automaticLimit, databases]
+      properties:
+        usedBytes: { type: integer }
+        maxBytes: { type: integer }
+        automaticLimit: { type: boolean }
+        databases: { type: array, items: { $ref: "#/components/schemas/RedisDatabase" } }
+    RedisDatabase:
+      description: A Redis database.
+      type: object
+      required: [number, keys, expires, bytes, eviction]
+      properties:
+        number: { type: integer }
+        keys: { type: integer }
+        expires: { type: integer, description: "The number of keys with a TTL." }
+        bytes: { type: integer }
+        eviction: { type: string, enum: [noeviction, allkeys-lrm, allkeys-random, volatile-lrm, volatile-random, volatile-ttl] }
+    RedisKey:
+      description: A Redis key.
+      type: object
+      required: [name, type, bytes]
+      properties:
+        name: { type: string, description: "Truncated after 4 KiB." }
+        type: { type: string, enum: [string, hash, list, set, zset, stream] }
+        ttlMs: { type: integer, description: "Absent if the key does not expire." }
+        bytes: { type: integer }
+    RedisKeys:
+      description: One step of a scan.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/RedisKey" } }
+        cursor: { type: string, description: "Absent on the last page." }
+    RedisElement:
+      description: A string, or an element of a collection.
+      type: object
+      required: [label, value, truncated]
+      properties:
+        label: { type: string, description: "The field, index, score or entry id. Empty for a string and a set." }
+        value: { type: string }
+        truncated: { type: boolean, description: "A string is truncated after 64 KiB, and an element after 4 KiB." }
+    RedisValue:
+      description: One page of a value.
+      type: object
+      required: [key, length, items]
+      properties:
+        key: { $ref: "#/components/schemas/RedisKey" }
+        length: { type: integer, description: "The bytes of a string, or the number of elements." }
+        items: { type: array, items: { $ref: "#/components/schemas/RedisElement" } }
+        cursor: { type: string, description: "Absent on the last page." }
+    RedisImport:
+      description: The results of an import batch.
+      type: object
+      required: [results, timeMs]
+      properties:
+        results: { type: array, items: { type: integer }, description: "For each command its integer reply, the size of its array, or 0." }
+        timeMs: { type: integer, description: "The time of the keyspace." }
     CacheKey:
       description: "A key of a shared cache."
       type: object

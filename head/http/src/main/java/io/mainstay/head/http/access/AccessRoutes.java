@@ -1,5 +1,6 @@
 package io.mainstay.head.http.access;
 
+import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
@@ -32,7 +33,7 @@ public final class AccessRoutes {
         routes.addAll(new AccessKeyCalls(access, context.get(AccessKeys.class)).routes());
         routes.addAll(
                 new NamespaceCalls(
-                                access, new NamespaceUsage(context), context.find(Documents.class))
+                                access, new NamespaceUsage(context), context.find(Documents.class), context.find(KeyspaceService.class))
                         .routes());
         return routes;
     }

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.access;
 
+import io.mainstay.keyspace.api.KeyspaceStats;
+import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.access.api.Quota;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.Coordination;
@@ -56,7 +58,9 @@ final class NamespaceUsage {
                                 counts.put(
                                         Quota.DOCUMENTS.externalName(),
                                         countDocuments(documents, namespace)));
-        Map<String, Long> usage = withoutGroups(namespace);
+        KeyspaceService keyspace = context.find(KeyspaceService.class);
+if (keyspace != null) { counts.put(Quota.REDIS_BYTES.externalName(), keyspace.stats().thenApply(stats -> redisBytes(stats, namespace))); }
+Map<String, Long> usage = withoutGroups(namespace);
         return CompletableFuture.allOf(counts.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(
                         _ -> {
@@ -89,7 +93,10 @@ final class NamespaceUsage {
         return count;
     }
 
-    private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
+    private static long redisBytes(KeyspaceStats stats, String namespace) {
+return stats.databases().stream().filter(database -> database.namespace().equals(namespace)).mapToLong(KeyspaceStats.DatabaseStats::bytes).sum(); }
+
+private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
         List<TopicView> topics = namespace.clientTopics();
         usage.put(Quota.TOPICS.externalName(), (long) topics.size());
         usage.put(
@@ -116,6 +123,7 @@ final class NamespaceUsage {
                             .getOrDefault(namespace, 0L));
         }
         addCoordination(namespace, usage);
+context.services().find(KeyspaceService.class).ifPresent(keyspace -> usage.put(Quota.REDIS_BYTES.externalName(), redisBytes(keyspace.localStats(), namespace)));
         return usage;
     }
 

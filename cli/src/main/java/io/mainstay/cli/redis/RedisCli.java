@@ -1,0 +1,13 @@
+package io.mainstay.cli.redis;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import io.mainstay.cli.Subcommands;
+
+/// `mainstay redis`
+@Command(name = "redis", description = "Manages the Redis keyspace: memory, eviction, keys and imports.", synopsisSubcommandLabel = "COMMAND", footerHeading = "%nExamples:%n", footer = {"  mainstay redis status", "  mainstay redis list 'stock:*'"})
+@Subcommands({RedisStatusCommand.class, ListRedisKeysCommand.class, ShowRedisKeyCommand.class, DeleteRedisKeyCommand.class, SetRedisLimitCommand.class, SetRedisEvictionCommand.class, ImportRedisCommand.class})
+public final class RedisCli {
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this help.")
+    private boolean help;
+}

@@ -1,0 +1,32 @@
+import { type Column, DataTable } from "../data-table";
+import { useListControls } from "../paging";
+
+interface Props<T> {
+  page: { items: T[]; cursor?: string };
+  columns: Column<T>[];
+  empty: string;
+  /** The cursors that led to this page, the latest first. */
+  cursors: string[];
+  setCursors: (cursors: string[]) => void;
+}
+
+/** One page of a scan. The number of pages is unknown. */
+export function CursorTable<T>({ page: { items, cursor }, columns, empty, cursors, setCursors }: Props<T>) {
+  const list = useListControls("");
+  return (
+    <>
+      {items.length === 0 ? (
+        <p class="panel notice list">{empty}</p>
+      ) : (
+        <DataTable page={{ items, page: 1, pages: 1, total: items.length, found: items.length }} list={list} columns={columns} keyOf={(item) => items.indexOf(item)} />
+      )}
+      {(cursors.length > 0 || cursor !== undefined) && (
+        <nav class="pager" aria-label="Pagination">
+          <button type="button" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(1))}>Previous</button>
+          <span>Page {cursors.length + 1}</span>
+          <button type="button" disabled={cursor === undefined} onClick={() => setCursors([cursor ?? "0", ...cursors])}>Next</button>
+        </nav>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,87 @@
+import { useState } from "preact/hooks";
+import { redisApi } from "../api/redis";
+import type { RedisKey } from "../api/schema";
+import { type Column, RowLink } from "../data-table";
+import { bytes, count } from "../format";
+import { link, linkWithParams, setViewParams, useHashLocation } from "../hash-router";
+import { live, useLive } from "../live";
+import { Facts, Tabs } from "../page-parts";
+import { usePolled } from "../polling";
+import { Search } from "../search";
+import { CursorTable } from "./cursor-table";
+import { EvictionDialog, MemoryLimitDialog } from "./settings";
+import { RedisValuePage, ttlOf } from "./value";
+
+const POLL_INTERVAL_MS = 2_000;
+
+/** Browses a database, or shows one key. Links omit empty parameters, so the empty key has its own. */
+export function Redis({ number }: { number: number }) {
+  useLive();
+  const { params } = useHashLocation();
+  const [name, search] = [params.has("unnamed") ? "" : params.get("key"), params.get("search") ?? ""];
+  const up = linkWithParams({ search }, "redis", String(number));
+  return name === null ? <Database number={number} search={search} /> : <RedisValuePage key={number + "/" + name} database={number} name={name} up={up} />;
+}
+
+function Database({ number, search }: { number: number; search: string }) {
+  const [openDialog, setOpenDialog] = useState<"" | "eviction" | "limit">("");
+  const [epoch, setEpoch] = useState(0);
+  const { value: status, problem } = usePolled("redis", redisApi.status, epoch, POLL_INTERVAL_MS);
+  const database = status?.databases[number];
+  const refresh = () => setEpoch(epoch + 1);
+  const close = () => {
+    setOpenDialog("");
+    refresh();
+  };
+  const tabs = (status?.databases ?? []).filter((each) => each.keys > 0 || each.eviction !== "noeviction" || [0, number].includes(each.number));
+  return (
+    <>
+      <div class="title">
+        <h1>Redis</h1>
+        {live.canWrite && (
+          <div class="buttons">
+            <button type="button" onClick={() => setOpenDialog("eviction")}>Eviction…</button>
+            {live.session?.namespaces.length === 0 && <button type="button" onClick={() => setOpenDialog("limit")}>Memory limit…</button>}
+          </div>
+        )}
+      </div>
+      {problem !== "" && <p class="panel notice">{problem}</p>}
+      <Tabs titles={Object.fromEntries(tabs.map((each) => [each.number, `Database ${each.number}`]))} current={String(number)} href={(tab) => link("redis", tab)} />
+      {status && database && (
+        <>
+          <Facts tiles values={{ Keys: count(database.keys), "With a TTL": count(database.expires), Memory: bytes(database.bytes), Eviction: database.eviction, "All databases": bytes(status.usedBytes), "Memory limit": bytes(status.maxBytes) }} />
+          <div class="title toolbar">
+            <p>Search for part of a name, or with a pattern such as <code>stock:*</code></p>
+            <Search label="Find keys" value={search} onInput={(text) => setViewParams({ search: text }, false)} />
+            <button type="button" onClick={refresh}>Refresh</button>
+          </div>
+          {database.keys === 0 ? (
+            <p class="panel notice list">No keys. Applications connect with any Redis client, and <code>mainstay redis import</code> copies the keys of a running Redis.</p>
+          ) : (
+            <Keys key={number + "/" + search} database={number} search={search} epoch={epoch} />
+          )}
+          {openDialog === "eviction" && <EvictionDialog database={database} close={close} />}
+          {openDialog === "limit" && <MemoryLimitDialog status={status} close={close} />}
+        </>
+      )}
+    </>
+  );
+}
+
+function Keys({ database, search, epoch }: { database: number; search: string; epoch: number }) {
+  const [cursors, setCursors] = useState<string[]>([]);
+  const cursor = cursors[0] ?? "0";
+  const pattern = /[*?]/.test(search) ? search : `*${search.replaceAll("[", "\\[")}*`;
+  const { value: page, problem } = usePolled(cursor, () => redisApi.keys(database, pattern, cursor), epoch);
+  const columns: Column<RedisKey>[] = [
+    { title: "Key", kind: "name", cell: (key) => <RowLink href={linkWithParams({ key: key.name, unnamed: key.name === "" ? "true" : "", search }, "redis", String(database))} name={key.name || '""'} /> },
+    { title: "Type", cell: (key) => key.type },
+    { title: "Expires in", kind: "number", cell: ttlOf },
+    { title: "Memory", kind: "number", cell: (key) => bytes(key.bytes) },
+  ];
+  if (problem !== "") {
+    return <p class="panel notice">{problem}</p>;
+  }
+  const empty = page?.cursor !== undefined ? "No match so far. Next continues the search." : cursors.length > 0 ? "No further keys." : "No key matches the search.";
+  return page && <CursorTable page={page} columns={columns} empty={empty} cursors={cursors} setCursors={setCursors} />;
+}

@@ -1,0 +1,7 @@
+package io.mainstay.head.http.redis;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One page of a key's value. The cursor is absent on the last.
+record RedisValueJson(RedisKeyJson key, long length, List<RedisElementJson> items, @Nullable String cursor) {}
