@@ -1,6 +1,5 @@
 package io.mainstay.cli;
 
-import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
@@ -11,6 +10,7 @@ import io.mainstay.cli.log.TopicAndGroupCommands;
 import io.mainstay.cli.messaging.MessagingCommands;
 import io.mainstay.cli.namespace.NamespaceCli;
 import io.mainstay.cli.namespace.TeamCli;
+import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.registry.RegistryCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
@@ -48,7 +48,8 @@ public final class AdminCliMain {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new).add("redis", RedisCli::new)
+                        .add("document", DocumentCli::new)
+                        .add("redis", RedisCli::new)
                         .add("transaction", TransactionCli::new)
                         .add("job", JobCli::new)
                         .add("backup", BackupCommand::new)

@@ -20,7 +20,7 @@ public final class CaTrustLoader {
     private CaTrustLoader() {}
 
     /// @param option the option that named the file, for error messages
-public static SSLContext load(String option, String file) {
+    public static SSLContext load(String option, String file) {
         Collection<? extends Certificate> certificates;
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             certificates = CertificateFactory.getInstance("X.509").generateCertificates(in);
@@ -53,9 +53,17 @@ public static SSLContext load(String option, String file) {
     }
 
     private static CliException invalidCaFile(
-            String option, String file, String reason, @org.jspecify.annotations.Nullable Exception cause) {
+            String option,
+            String file,
+            String reason,
+            @org.jspecify.annotations.Nullable Exception cause) {
         String message =
-                option + " is \"" + file + "\", allowed: a PEM file with certificates (" + reason + ")";
+                option
+                        + " is \""
+                        + file
+                        + "\", allowed: a PEM file with certificates ("
+                        + reason
+                        + ")";
         return cause == null
                 ? new CliException(ExitCode.USAGE, message)
                 : new CliException(ExitCode.USAGE, message, cause);

@@ -17,7 +17,7 @@ public enum CommandSubject {
     TRANSACTIONS("Transactions and jobs", "transaction job"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
     REDIS("Redis", "redis"),
-SECURITY("Security", "user permission access team namespace"),
+    SECURITY("Security", "user permission access team namespace"),
     TOOLS("Command line", "server completion version");
 
     private final String title;

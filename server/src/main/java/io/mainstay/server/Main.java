@@ -1,6 +1,5 @@
 package io.mainstay.server;
 
-import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -18,6 +17,7 @@ import io.mainstay.cli.log.TopicAndGroupCommands;
 import io.mainstay.cli.messaging.MessagingCommands;
 import io.mainstay.cli.namespace.NamespaceCli;
 import io.mainstay.cli.namespace.TeamCli;
+import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.registry.RegistryCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
@@ -116,7 +116,8 @@ public final class Main implements Runnable {
                         .add("team", TeamCli::new)
                         .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new).add("redis", RedisCli::new)
+                        .add("document", DocumentCli::new)
+                        .add("redis", RedisCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)

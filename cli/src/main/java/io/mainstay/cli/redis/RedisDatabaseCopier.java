@@ -1,36 +1,53 @@
 package io.mainstay.cli.redis;
 
+import io.mainstay.cli.redis.RedisImportTarget.UnsupportedKeyException;
+
 import java.util.ArrayList;
-import java.util.function.BiConsumer;
 import java.util.Collections;
-import java.util.function.Consumer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-
-import io.mainstay.cli.redis.RedisImportTarget.UnsupportedKeyException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Copies the selected database with SCAN and the read commands of each type, which hosted Redis
 /// allows even where it forbids SYNC. Large values are read in pages. After each key, its length in
 /// the target is compared with that in the source.
 ///
 /// @param hasFieldTtls whether the source reports hashes whose fields expire
-record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget target, RedisImportReport report, boolean hasFieldTtls) {
+record RedisDatabaseCopier(
+        RedisSourceConnection source,
+        RedisImportTarget target,
+        RedisImportReport report,
+        boolean hasFieldTtls) {
 
     static final int PAGE_SIZE = 100;
     private static final int PAGE_BYTES = 128 << 10;
-    private static final Map<String, String> LENGTH_COMMANDS = Map.of("string", "STRLEN", "hash", "HLEN", "set", "SCARD", "list", "LLEN", "zset", "ZCARD", "stream", "XLEN");
+    private static final Map<String, String> LENGTH_COMMANDS =
+            Map.of(
+                    "string", "STRLEN", "hash", "HLEN", "set", "SCARD", "list", "LLEN", "zset",
+                    "ZCARD", "stream", "XLEN");
 
     /// @param deadlineMs in the target's time; 0 without a TTL
     private record Key(String name, String type, long deadlineMs) {
-        List<?> readLength() { return List.of(Objects.requireNonNull(LENGTH_COMMANDS.get(type)), name); }
+        List<?> readLength() {
+            return List.of(Objects.requireNonNull(LENGTH_COMMANDS.get(type)), name);
+        }
 
         List<?> readPage(String cursor) {
             return switch (type) {
-                case "string" -> List.of("GETRANGE", name, cursor, Long.parseLong(cursor) + PAGE_BYTES - 1);
-                case "list" -> List.of("LRANGE", name, cursor, Long.parseLong(cursor) + PAGE_SIZE - 1);
-                case "zset" -> List.of("ZRANGE", name, cursor, Long.parseLong(cursor) + PAGE_SIZE - 1, "WITHSCORES");
+                case "string" ->
+                        List.of("GETRANGE", name, cursor, Long.parseLong(cursor) + PAGE_BYTES - 1);
+                case "list" ->
+                        List.of("LRANGE", name, cursor, Long.parseLong(cursor) + PAGE_SIZE - 1);
+                case "zset" ->
+                        List.of(
+                                "ZRANGE",
+                                name,
+                                cursor,
+                                Long.parseLong(cursor) + PAGE_SIZE - 1,
+                                "WITHSCORES");
                 case "hash" -> List.of("HSCAN", name, cursor, "COUNT", PAGE_SIZE);
                 case "set" -> List.of("SSCAN", name, cursor, "COUNT", PAGE_SIZE);
                 default -> List.of("XRANGE", name, cursor, "+", "COUNT", PAGE_SIZE + 1);
@@ -42,54 +59,81 @@ record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget targe
         List<Key> incomplete = new ArrayList<>();
         String cursor = "0";
         do {
-            List<RedisSourceReply> page = source.call("SCAN", cursor, "MATCH", pattern, "COUNT", PAGE_SIZE).items();
+            List<RedisSourceReply> page =
+                    source.call("SCAN", cursor, "MATCH", pattern, "COUNT", PAGE_SIZE).items();
             cursor = page.getFirst().text();
             List<Key> keys = describe(page.getLast().texts());
             List<List<?>> reads = new ArrayList<>();
             keys.forEach(key -> Collections.addAll(reads, key.readLength(), key.readPage("0")));
             Iterator<RedisSourceReply> replies = source.pipeline(reads).iterator();
-            for (Key key : keys) { copyKey(key, replies.next().number(), replies.next(), incomplete); }
+            for (Key key : keys) {
+                copyKey(key, replies.next().number(), replies.next(), incomplete);
+            }
         } while (!cursor.equals("0"));
         target.flush();
         for (Key key : incomplete) {
             target.add("DEL", key.name());
             // Otherwise it has just expired.
-            if (source.call("EXISTS", key.name()).number() > 0) { report.fail(key.name(), "it changed while it was copied"); }
+            if (source.call("EXISTS", key.name()).number() > 0) {
+                report.fail(key.name(), "it changed while it was copied");
+            }
         }
         target.flush();
     }
 
     private List<Key> describe(List<String> names) {
         List<List<?>> reads = new ArrayList<>();
-        names.forEach(name -> Collections.addAll(reads, List.of("TYPE", name), List.of("PTTL", name)));
+        names.forEach(
+                name -> Collections.addAll(reads, List.of("TYPE", name), List.of("PTTL", name)));
         Iterator<RedisSourceReply> replies = source.pipeline(reads).iterator();
         List<Key> keys = new ArrayList<>();
         for (String name : names) {
             String type = replies.next().text();
             long ttlMs = replies.next().number();
-            if (type.equals("none") || ttlMs < -1) { continue; }
-            if (LENGTH_COMMANDS.containsKey(type)) { keys.add(new Key(name, type, ttlMs < 0 ? 0 : target.timeMs() + ttlMs)); }
-            else { report.fail(name, "the type " + type + " is not supported"); }
+            if (type.equals("none") || ttlMs < -1) {
+                continue;
+            }
+            if (LENGTH_COMMANDS.containsKey(type)) {
+                keys.add(new Key(name, type, ttlMs < 0 ? 0 : target.timeMs() + ttlMs));
+            } else {
+                report.fail(name, "the type " + type + " is not supported");
+            }
         }
         return keys;
     }
 
     private void copyKey(Key key, long length, RedisSourceReply firstPage, List<Key> incomplete) {
         // A key that has expired reads like an empty string or stream.
-        if (length == 0 && source.call("EXISTS", key.name()).number() == 0) { return; }
+        if (length == 0 && source.call("EXISTS", key.name()).number() == 0) {
+            return;
+        }
         boolean isStarted = false;
         try {
             target.add("DEL", key.name());
             isStarted = true;
-            for (String cursor = write(key, "0", firstPage); !cursor.equals("0"); ) { cursor = write(key, cursor, source.call(key.readPage(cursor).toArray())); }
-            if (key.type().equals("stream")) { new RedisStreamStateCopier(source, target, report, key.name()).copy(); }
-            target.add(key.readLength(), copied -> {
-                if (copied == length) { report.copiedKeys++; } else { incomplete.add(key); }
-            });
-            if (key.deadlineMs() != 0) { target.add("PEXPIREAT", key.name(), key.deadlineMs()); }
+            for (String cursor = write(key, "0", firstPage); !cursor.equals("0"); ) {
+                cursor = write(key, cursor, source.call(key.readPage(cursor).toArray()));
+            }
+            if (key.type().equals("stream")) {
+                new RedisStreamStateCopier(source, target, report, key.name()).copy();
+            }
+            target.add(
+                    key.readLength(),
+                    copied -> {
+                        if (copied == length) {
+                            report.copiedKeys++;
+                        } else {
+                            incomplete.add(key);
+                        }
+                    });
+            if (key.deadlineMs() != 0) {
+                target.add("PEXPIREAT", key.name(), key.deadlineMs());
+            }
         } catch (UnsupportedKeyException e) {
             report.fail(key.name(), e.getMessage());
-            if (isStarted) { target.add("DEL", key.name()); }
+            if (isStarted) {
+                target.add("DEL", key.name());
+            }
         }
     }
 
@@ -98,7 +142,10 @@ record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget targe
         String name = key.name();
         switch (key.type()) {
             case "string" -> {
-                if (cursor.equals("0") && page.text().startsWith("HYLL")) { report.warnings.add("HyperLogLogs were copied as strings; PFADD and PFCOUNT are not supported"); }
+                if (cursor.equals("0") && page.text().startsWith("HYLL")) {
+                    report.warnings.add(
+                            "HyperLogLogs were copied as strings; PFADD and PFCOUNT are not supported");
+                }
                 target.add("APPEND", name, page.text());
                 return advance(cursor, page.text().length(), PAGE_BYTES);
             }
@@ -112,7 +159,9 @@ record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget targe
             }
             case "hash" -> {
                 rejectFieldTtls(name, page.items().getLast());
-                forEachPair(page.items().getLast(), (field, value) -> target.add("HSET", name, field, value));
+                forEachPair(
+                        page.items().getLast(),
+                        (field, value) -> target.add("HSET", name, field, value));
                 return page.items().getFirst().text();
             }
             case "set" -> {
@@ -120,20 +169,27 @@ record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget targe
                 return page.items().getFirst().text();
             }
             default -> {
-                return forEachEntry(page, entry -> {
-                    List<String> command = new ArrayList<>(List.of("XADD", name, entry.getFirst().text()));
-                    command.addAll(entry.getLast().texts());
-                    target.add(command.toArray());
-                });
+                return forEachEntry(
+                        page,
+                        entry -> {
+                            List<String> command =
+                                    new ArrayList<>(List.of("XADD", name, entry.getFirst().text()));
+                            command.addAll(entry.getLast().texts());
+                            target.add(command.toArray());
+                        });
             }
         }
     }
 
     private void rejectFieldTtls(String name, RedisSourceReply fields) {
         if (hasFieldTtls && !fields.items().isEmpty()) {
-            List<Object> command = new ArrayList<>(List.of("HPTTL", name, "FIELDS", fields.items().size() / 2));
+            List<Object> command =
+                    new ArrayList<>(List.of("HPTTL", name, "FIELDS", fields.items().size() / 2));
             forEachPair(fields, (field, _) -> command.add(field));
-            if (source.call(command.toArray()).items().stream().anyMatch(ttl -> ttl.number() != -1)) { throw new UnsupportedKeyException("TTLs of hash fields are not supported"); }
+            if (source.call(command.toArray()).items().stream()
+                    .anyMatch(ttl -> ttl.number() != -1)) {
+                throw new UnsupportedKeyException("TTLs of hash fields are not supported");
+            }
         }
     }
 
@@ -141,12 +197,18 @@ record RedisDatabaseCopier(RedisSourceConnection source, RedisImportTarget targe
     /// whose id is returned as the next cursor; Redis 5 has no exclusive ranges.
     static String forEachEntry(RedisSourceReply page, Consumer<List<RedisSourceReply>> visitor) {
         page.items().stream().limit(PAGE_SIZE).map(RedisSourceReply::items).forEach(visitor);
-        return page.items().size() > PAGE_SIZE ? page.items().getLast().items().getFirst().text() : "0";
+        return page.items().size() > PAGE_SIZE
+                ? page.items().getLast().items().getFirst().text()
+                : "0";
     }
 
     private static void forEachPair(RedisSourceReply pairs, BiConsumer<String, String> visitor) {
-        for (Iterator<String> text = pairs.texts().iterator(); text.hasNext(); ) { visitor.accept(text.next(), text.next()); }
+        for (Iterator<String> text = pairs.texts().iterator(); text.hasNext(); ) {
+            visitor.accept(text.next(), text.next());
+        }
     }
 
-    private static String advance(String cursor, int read, int requested) { return read < requested ? "0" : Long.toString(Long.parseLong(cursor) + read); }
+    private static String advance(String cursor, int read, int requested) {
+        return read < requested ? "0" : Long.toString(Long.parseLong(cursor) + read);
+    }
 }

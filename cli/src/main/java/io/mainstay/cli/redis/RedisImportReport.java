@@ -1,10 +1,11 @@
 package io.mainstay.cli.redis;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
 import io.mainstay.cli.TextTable;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// The outcome of an import so far.
@@ -20,8 +21,13 @@ final class RedisImportReport {
 
     void fail(String key, @Nullable String reason) {
         if (++failedKeys <= MAX_LISTED_KEYS) {
-            byte[] name = key.substring(0, Math.min(key.length(), MAX_NAME_CHARACTERS)).getBytes(StandardCharsets.ISO_8859_1);
-            failures.append("\n  ").append(TextTable.text(new String(name, StandardCharsets.UTF_8) + ": " + reason));
+            byte[] name =
+                    key.substring(0, Math.min(key.length(), MAX_NAME_CHARACTERS))
+                            .getBytes(StandardCharsets.ISO_8859_1);
+            failures.append("\n  ")
+                    .append(
+                            TextTable.text(
+                                    new String(name, StandardCharsets.UTF_8) + ": " + reason));
         }
     }
 }

@@ -1,15 +1,15 @@
 package io.mainstay.cli.redis;
 
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import io.mainstay.cli.CliJson;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-
 import java.util.function.LongConsumer;
 
 /// Sends the commands of an import to one database, in batches. It never repeats a batch, because
@@ -17,12 +17,14 @@ import java.util.function.LongConsumer;
 final class RedisImportTarget {
 
     private static final int BATCH_BYTES = 256 << 10;
-    private static final int MAX_COMMAND_BYTES = 1_000_000;
+    private static final int MAX_COMMAND_BYTES = 8 << 20;
     private static final int BYTES_PER_ARGUMENT = 16;
 
     /// A key cannot be copied. The import continues with the others.
     static final class UnsupportedKeyException extends RuntimeException {
-        UnsupportedKeyException(String reason) { super(reason); }
+        UnsupportedKeyException(String reason) {
+            super(reason);
+        }
     }
 
     private final AdminClient client;
@@ -36,19 +38,26 @@ final class RedisImportTarget {
     RedisImportTarget(AdminClient client, int database) {
         this.client = client;
         this.database = database;
-// The first request may wait for a login and for the raft group, which skews the clock.
-add("DBSIZE"); flush();
+        // The first request may wait for a login and for the raft group, which skews the clock.
+        add("DBSIZE");
+        flush();
         add(List.of("DBSIZE"), keys -> initialKeys = keys);
         flush();
     }
 
-    long initialKeys() { return initialKeys; }
+    long initialKeys() {
+        return initialKeys;
+    }
 
     /// Returns the keyspace's time, so that TTLs do not depend on the clocks of other machines. It
     /// may be ahead by one round trip, which keeps a lock a little longer instead of shorter.
-    long timeMs() { return monotonicMs() + clockOffsetMs; }
+    long timeMs() {
+        return monotonicMs() + clockOffsetMs;
+    }
 
-    void add(Object... command) { add(List.of(command), _ -> {}); }
+    void add(Object... command) {
+        add(List.of(command), _ -> {});
+    }
 
     /// @param onResult receives an integer reply, or the size of an array
     void add(List<?> command, LongConsumer onResult) {
@@ -56,20 +65,36 @@ add("DBSIZE"); flush();
         List<String> arguments = new ArrayList<>();
         for (Object argument : command.subList(1, command.size())) {
             bytes += BYTES_PER_ARGUMENT + argument.toString().length();
-            arguments.add(Base64.getEncoder().encodeToString(argument.toString().getBytes(StandardCharsets.ISO_8859_1)));
+            arguments.add(
+                    Base64.getEncoder()
+                            .encodeToString(
+                                    argument.toString().getBytes(StandardCharsets.ISO_8859_1)));
         }
-        if (bytes > MAX_COMMAND_BYTES) { throw new UnsupportedKeyException("its name or an element exceeds " + MAX_COMMAND_BYTES + " bytes"); }
-        if (batchBytes + bytes > BATCH_BYTES) { flush(); }
+        if (bytes > MAX_COMMAND_BYTES) {
+            throw new UnsupportedKeyException(
+                    "its name or an element exceeds " + MAX_COMMAND_BYTES + " bytes");
+        }
+        if (batchBytes + bytes > BATCH_BYTES) {
+            flush();
+        }
         batchBytes += BYTES_PER_ARGUMENT + bytes;
         commands.add(Map.of("name", command.getFirst(), "arguments", arguments));
         callbacks.add(onResult);
     }
 
     void flush() {
-        if (commands.isEmpty()) { return; }
+        if (commands.isEmpty()) {
+            return;
+        }
         long sentMs = monotonicMs();
-        Object response = client.post(RedisDatabaseCommand.path(database) + "/import", Map.of("commands", commands));
-        long offsetMs = ((Number) Objects.requireNonNull(CliJson.member(response, "timeMs"))).longValue() - sentMs; clockOffsetMs = Math.min(clockOffsetMs, offsetMs);
+        Object response =
+                client.post(
+                        RedisDatabaseCommand.path(database) + "/import",
+                        Map.of("commands", commands));
+        long offsetMs =
+                ((Number) Objects.requireNonNull(CliJson.member(response, "timeMs"))).longValue()
+                        - sentMs;
+        clockOffsetMs = Math.min(clockOffsetMs, offsetMs);
         Iterator<?> results = CliJson.list(response, "results").iterator();
         callbacks.forEach(callback -> callback.accept(((Number) results.next()).longValue()));
         commands.clear();
@@ -77,5 +102,7 @@ add("DBSIZE"); flush();
         batchBytes = 0;
     }
 
-    private static long monotonicMs() { return System.nanoTime() / 1_000_000; }
+    private static long monotonicMs() {
+        return System.nanoTime() / 1_000_000;
+    }
 }

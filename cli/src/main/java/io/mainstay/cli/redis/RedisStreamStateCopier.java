@@ -6,7 +6,11 @@ import java.util.List;
 
 /// Copies what a stream has besides its entries: its last id, consumer groups, consumers and pending
 /// entries. The counters that Redis 7 added are copied if the source has them.
-record RedisStreamStateCopier(RedisSourceConnection source, RedisImportTarget target, RedisImportReport report, String key) {
+record RedisStreamStateCopier(
+        RedisSourceConnection source,
+        RedisImportTarget target,
+        RedisImportReport report,
+        String key) {
 
     void copy() {
         RedisSourceReply stream = source.call("XINFO", "STREAM", key);
@@ -17,7 +21,8 @@ record RedisStreamStateCopier(RedisSourceConnection source, RedisImportTarget ta
         // Creates the stream if it has no entries.
         target.add("XGROUP", "CREATE", key, "import", "0", "MKSTREAM");
         target.add("XGROUP", "DESTROY", key, "import");
-        List<String> command = new ArrayList<>(List.of("XSETID", key, stream.field("last-generated-id")));
+        List<String> command =
+                new ArrayList<>(List.of("XSETID", key, stream.field("last-generated-id")));
         addOption(command, "ENTRIESADDED", stream.field("entries-added"));
         addOption(command, "MAXDELETEDID", stream.field("max-deleted-entry-id"));
         target.add(command.toArray());
@@ -26,13 +31,19 @@ record RedisStreamStateCopier(RedisSourceConnection source, RedisImportTarget ta
 
     private void copyGroup(RedisSourceReply info) {
         String group = info.field("name");
-        List<String> command = new ArrayList<>(List.of("XGROUP", "CREATE", key, group, info.field("last-delivered-id")));
+        List<String> command =
+                new ArrayList<>(
+                        List.of("XGROUP", "CREATE", key, group, info.field("last-delivered-id")));
         addOption(command, "ENTRIESREAD", info.field("entries-read"));
         target.add(command.toArray());
-        for (RedisSourceReply consumer : source.call("XINFO", "CONSUMERS", key, group).items()) { target.add("XGROUP", "CREATECONSUMER", key, group, consumer.field("name")); }
+        for (RedisSourceReply consumer : source.call("XINFO", "CONSUMERS", key, group).items()) {
+            target.add("XGROUP", "CREATECONSUMER", key, group, consumer.field("name"));
+        }
         String cursor = "0";
         do {
-            RedisSourceReply page = source.call("XPENDING", key, group, cursor, "+", RedisDatabaseCopier.PAGE_SIZE + 1);
+            RedisSourceReply page =
+                    source.call(
+                            "XPENDING", key, group, cursor, "+", RedisDatabaseCopier.PAGE_SIZE + 1);
             cursor = RedisDatabaseCopier.forEachEntry(page, pending -> copyPending(group, pending));
         } while (!cursor.equals("0"));
     }
@@ -42,12 +53,31 @@ record RedisStreamStateCopier(RedisSourceConnection source, RedisImportTarget ta
         String consumer = pending.get(1).text();
         long idleMs = pending.get(2).number();
         long deliveries = pending.get(3).number();
-        target.add(List.of("XCLAIM", key, group, consumer, 0, id, "IDLE", idleMs, "RETRYCOUNT", deliveries, "FORCE", "JUSTID"), claimed -> {
-            if (claimed == 0) { report.warnings.add("pending ids whose stream entries were already deleted were not copied"); }
-        });
+        target.add(
+                List.of(
+                        "XCLAIM",
+                        key,
+                        group,
+                        consumer,
+                        0,
+                        id,
+                        "IDLE",
+                        idleMs,
+                        "RETRYCOUNT",
+                        deliveries,
+                        "FORCE",
+                        "JUSTID"),
+                claimed -> {
+                    if (claimed == 0) {
+                        report.warnings.add(
+                                "pending ids whose stream entries were already deleted were not copied");
+                    }
+                });
     }
 
     private static void addOption(List<String> command, String option, String value) {
-        if (!value.isEmpty()) { Collections.addAll(command, option, value); }
+        if (!value.isEmpty()) {
+            Collections.addAll(command, option, value);
+        }
     }
 }

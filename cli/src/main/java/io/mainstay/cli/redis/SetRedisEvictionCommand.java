@@ -2,16 +2,23 @@ package io.mainstay.cli.redis;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import picocli.CommandLine.Command;
 import io.mainstay.cli.ExitCode;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
 import io.mainstay.cli.NamespaceOption;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.util.Map;
+
 /// `mainstay redis eviction`
-@Command(name = "eviction", description = "Sets which keys a database loses at the memory limit. Keep locks in a database with noeviction.", footerHeading = "%nExamples:%n", footer = {"  mainstay redis eviction allkeys-lrm --db 1"})
+@Command(
+        name = "eviction",
+        description =
+                "Sets which keys a database loses at the memory limit. Keep locks in a database with noeviction.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay redis eviction allkeys-lrm --db 1"})
 final class SetRedisEvictionCommand extends AdminCommand {
 
     @Mixin private NamespaceOption namespace = new NamespaceOption();
@@ -19,12 +26,17 @@ final class SetRedisEvictionCommand extends AdminCommand {
     @Option(names = "--db", required = true, paramLabel = "NUMBER", description = "The database.")
     private int database;
 
-    @Parameters(paramLabel = "EVICTION", description = "noeviction, allkeys-lrm, allkeys-random, volatile-lrm, volatile-random or volatile-ttl. LRM is least recently modified.")
+    @Parameters(
+            paramLabel = "EVICTION",
+            description =
+                    "noeviction, allkeys-lrm, allkeys-random, volatile-lrm, volatile-random or volatile-ttl. LRM is least recently modified.")
     private String policy = "";
 
     @Override
     protected int run(AdminClient client) {
-        printResult(client.put(RedisDatabaseCommand.path(database), Map.of("eviction", policy)), "eviction of database " + database + ": " + policy);
+        printResult(
+                client.put(RedisDatabaseCommand.path(database), Map.of("eviction", policy)),
+                "eviction of database " + database + ": " + policy);
         return ExitCode.OK;
     }
 }

@@ -3,19 +3,28 @@ package io.mainstay.cli.redis;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import picocli.CommandLine.Command;
 import io.mainstay.cli.ExitCode;
-import java.util.Map;
-import picocli.CommandLine.Parameters;
 import io.mainstay.cli.QuantityFormatter;
-
 import io.mainstay.common.setting.ByteSize;
 
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.util.Map;
+
 /// `mainstay redis limit`
-@Command(name = "limit", description = "Sets the memory limit of all namespaces together. At the limit, databases with an eviction policy lose keys; if none can, writes are rejected.", footerHeading = "%nExamples:%n", footer = {"  mainstay redis limit 512MiB", "  mainstay redis limit auto"})
+@Command(
+        name = "limit",
+        description =
+                "Sets the memory limit of all namespaces together. At the limit, databases with an eviction policy lose keys; if none can, writes are rejected.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay redis limit 512MiB", "  mainstay redis limit auto"})
 final class SetRedisLimitCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "SIZE", description = "Bytes, KiB, MiB or GiB; or 'auto' for a quarter of the smallest heap in the cluster.")
+    @Parameters(
+            paramLabel = "SIZE",
+            description =
+                    "Bytes, KiB, MiB or GiB; or 'auto' for a quarter of the smallest heap in the cluster.")
     private String size = "";
 
     @Override
@@ -24,9 +33,14 @@ final class SetRedisLimitCommand extends AdminCommand {
         try {
             bytes = size.equals("auto") ? 0 : ByteSize.parse(size);
         } catch (NumberFormatException e) {
-            throw new CliException(ExitCode.USAGE, "invalid size '" + size + "' (allowed: a size such as 512MiB, or auto)", e);
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "invalid size '" + size + "' (allowed: a size such as 512MiB, or auto)",
+                    e);
         }
-        printResult(client.put("/redis/memory", Map.of("maxBytes", bytes)), "memory limit: " + (bytes == 0 ? "automatic" : QuantityFormatter.bytes(bytes)));
+        printResult(
+                client.put("/redis/memory", Map.of("maxBytes", bytes)),
+                "memory limit: " + (bytes == 0 ? "automatic" : QuantityFormatter.bytes(bytes)));
         return ExitCode.OK;
     }
 }

@@ -254,6 +254,18 @@ final class AccessProbes {
                 admin("list the keys of a cache", "GET", "/coordination/caches/prices", ""),
                 admin("list the connections of all protocols", "GET", "/traffic/connections", ""),
                 admin("read the service map", "GET", "/traffic/map", ""),
+                admin("list Redis keys", "GET", "/redis/databases/0/keys", ""),
+                admin("import Redis keys", "POST", "/redis/databases/0/import", "{'commands':[]}"),
+                admin(
+                        "set an eviction policy",
+                        "PUT",
+                        "/redis/databases/0",
+                        "{'eviction':'noeviction'}"),
+                admin(
+                        "set the memory limit of Redis",
+                        "PUT",
+                        "/redis/memory?namespace=team-a",
+                        "{'maxBytes':0}"),
                 admin("list transactions", "GET", "/transactions", ""),
                 admin(
                         "change a job",

@@ -2,21 +2,22 @@ package io.mainstay.it.redis;
 
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.Random;
-
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Generates the bodies of Lua functions from a grammar. They terminate, and avoid what Lua leaves
 /// unspecified: the order of keys, the length of tables with holes, addresses and the sign of NaN.
+/// They also avoid the constant -0, which the reference compiler confuses with 0.
 final class RandomLuaScripts {
 
     private static final int MAX_DEPTH = 5;
     private static final Pattern SYMBOL = Pattern.compile("@(\\w+)@");
 
     /// A name and its alternatives, separated by `|`. The first alternative ends the recursion.
-    private static final Map<String, List<String>> GRAMMAR = """
+    private static final Map<String, List<String>> GRAMMAR =
+            """
             body|local a, b, s, t = @int@, @int@, @text@, {} @stat@ @stat@ @stat@ return a, b, s, t|return @call@|return @call@
             stat|a = @num@|a, b = b, @num@|local b = @num@|s = (s .. @num@):sub(-9)|t[#t + 1] = @num@|t.x, a = @cond@, @num@
             stat|if @cond@ then @stat@ elseif @cond@ then @stat@ else @stat@ end|do @stat@ @stat@ end|table.remove(t, @int@)
@@ -25,7 +26,7 @@ final class RandomLuaScripts {
             stat|local function f(b, ...) @stat@ return b, ... end @stat@ b, a = f(@num@, f(@num@, 1))|table.sort(t)
             stat|t.e = {pcall(function() @stat@ assert(@cond@) @stat@ end)}|a = redis.call('incrby', 'counter', @int@) % 9
             stat|for b in coroutine.wrap(function() @stat@ coroutine.yield(@num@) @stat@ end) do @stat@ end
-            num|a|b|@int@|#s|#t|(@num@ + @num@ * @int@) % 97|@num@ - @num@|@num@ / 4|((@cond@) and @num@ or @num@)|math.floor(@num@)
+            num|a|b|@int@|#s|#t|(@num@ + @num@ * 3) % 97|@num@ - @num@|@num@ / 4|((@cond@) and @num@ or @num@)|math.floor(@num@)
             cond|a < b|@num@ >= @num@|@num@ ~= @num@|s <= @text@|not (@cond@)|@cond@ and @cond@|@cond@ or @cond@|t[@int@]|nil
             step|1|2|-1|-2.5
             int|1|0|2|3|5|9|-1|-2|-7
@@ -55,18 +56,29 @@ final class RandomLuaScripts {
             call|struct.pack('@field@@field@', @real@, @real@)|struct.unpack('@field@@field@', @text@ .. 'abcdefgh\\0')|struct.size('@field@@field@')
             call|cjson.encode(@any@)|cjson.decode[=[@json@]=]|cmsgpack.pack(@any@, @any@)|cmsgpack.unpack(cmsgpack.pack(@any@):sub(1, @int@))
             call|table.concat({@value@, @text@, @real@}, @text@, @int@)|select(@int@, unpack({@any@, @any@}, @int@, @int@))
-            """.lines().map(line -> List.of(line.split("\\|", -1)))
-            .collect(Collectors.groupingBy(List::getFirst, Collectors.flatMapping(rule -> rule.stream().skip(1), Collectors.toList())));
+            """
+                    .lines()
+                    .map(line -> List.of(line.split("\\|", -1)))
+                    .collect(
+                            Collectors.groupingBy(
+                                    List::getFirst,
+                                    Collectors.flatMapping(
+                                            rule -> rule.stream().skip(1), Collectors.toList())));
 
     private final Random random;
 
-    RandomLuaScripts(long seed) { random = new Random(seed); }
+    RandomLuaScripts(long seed) {
+        random = new Random(seed);
+    }
 
-    String next() { return expand("body", 0); }
+    String next() {
+        return expand("body", 0);
+    }
 
     private String expand(String symbol, int depth) {
         List<String> choices = GRAMMAR.get(symbol);
         String choice = choices.get(depth > MAX_DEPTH ? 0 : random.nextInt(choices.size()));
-        return SYMBOL.matcher(choice).replaceAll(match -> Matcher.quoteReplacement(expand(match.group(1), depth + 1)));
+        return SYMBOL.matcher(choice)
+                .replaceAll(match -> Matcher.quoteReplacement(expand(match.group(1), depth + 1)));
     }
 }

@@ -79,7 +79,10 @@ public final class LuaCompiler {
     private void statements() {
         lexer.enterNested();
         for (boolean last = false; !last && !BLOCK_ENDS.contains(lexer.kind()); lexer.accept(";")) {
-            last = lexer.isAt("return") || lexer.isAt("break"); lexer.enterNested(); statement(); lexer.leaveNested();
+            last = lexer.isAt("return") || lexer.isAt("break");
+            lexer.enterNested();
+            statement();
+            lexer.leaveNested();
         }
         lexer.leaveNested();
     }

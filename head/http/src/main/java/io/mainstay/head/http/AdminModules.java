@@ -1,6 +1,5 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.http.redis.RedisRoutes;
 import io.mainstay.head.http.access.AccessRoutes;
 import io.mainstay.head.http.cluster.ClusterRoutes;
 import io.mainstay.head.http.coordination.CoordinationRoutes;
@@ -8,6 +7,7 @@ import io.mainstay.head.http.documents.DocumentRoutes;
 import io.mainstay.head.http.gateway.GatewayRoutes;
 import io.mainstay.head.http.messaging.MessagingRoutes;
 import io.mainstay.head.http.node.NodeRoutes;
+import io.mainstay.head.http.redis.RedisRoutes;
 import io.mainstay.head.http.registry.RegistryRoutes;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -30,7 +30,8 @@ final class AdminModules {
                     RegistryRoutes::of,
                     MessagingRoutes::of,
                     TopicRoutes::of,
-                    CoordinationRoutes::of, RedisRoutes::of,
+                    CoordinationRoutes::of,
+                    RedisRoutes::of,
                     GatewayRoutes::of,
                     DocumentRoutes::of,
                     TransactionRoutes::of);

@@ -17,11 +17,17 @@ import java.util.Set;
 record CompiledScript(
         String sha, byte[] source, LuaPrototype code, boolean hasShebang, Set<String> flags) {
 
+    private static final int MAX_SOURCE_BYTES = 1 << 20;
+
     /// The last three have no effect, because there are neither slots nor stale replicas.
     private static final Set<String> FLAGS =
             Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
     static CompiledScript compile(String sha, byte[] source) {
+        if (source.length > MAX_SOURCE_BYTES) {
+            throw CommandException.of(
+                    "script has " + source.length + " bytes (allowed: " + MAX_SOURCE_BYTES + ")");
+        }
         String text = Bytes.latin1(source);
         int start = text.startsWith("#!") ? text.indexOf('\n') : 0;
         if (start < 0) {

@@ -1,12 +1,12 @@
 package io.mainstay.head.http.access;
 
-import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.PortAccess;
+import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 
@@ -33,7 +33,10 @@ public final class AccessRoutes {
         routes.addAll(new AccessKeyCalls(access, context.get(AccessKeys.class)).routes());
         routes.addAll(
                 new NamespaceCalls(
-                                access, new NamespaceUsage(context), context.find(Documents.class), context.find(KeyspaceService.class))
+                                access,
+                                new NamespaceUsage(context),
+                                context.find(Documents.class),
+                                context.find(KeyspaceService.class))
                         .routes());
         return routes;
     }

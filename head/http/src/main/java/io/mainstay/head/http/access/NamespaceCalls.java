@@ -1,7 +1,5 @@
 package io.mainstay.head.http.access;
 
-import io.mainstay.keyspace.api.Reply;
-import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
@@ -19,6 +17,8 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ChangedJson;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.keyspace.api.KeyspaceService;
+import io.mainstay.keyspace.api.Reply;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -42,12 +42,18 @@ final class NamespaceCalls {
 
     private final AccessControl access;
     private final NamespaceUsage usage;
-    private final @Nullable Documents documents; private final @Nullable KeyspaceService keyspace;
+    private final @Nullable Documents documents;
+    private final @Nullable KeyspaceService keyspace;
 
-    NamespaceCalls(AccessControl access, NamespaceUsage usage, @Nullable Documents documents, @Nullable KeyspaceService keyspace) {
+    NamespaceCalls(
+            AccessControl access,
+            NamespaceUsage usage,
+            @Nullable Documents documents,
+            @Nullable KeyspaceService keyspace) {
         this.access = access;
         this.usage = usage;
-        this.documents = documents; this.keyspace = keyspace;
+        this.documents = documents;
+        this.keyspace = keyspace;
     }
 
     List<AdminRoute> routes() {
@@ -225,21 +231,30 @@ final class NamespaceCalls {
             removeFromAccess(request, name);
         } else if (!data.isEmpty()) {
             respondInUse(request, name, data);
-        } else if (isReferenced(name)) { removeFromAccess(request, name);
-} else if (keyspace == null) { removeHistory(request, name);
-} else {
-// A new namespace of this name must not inherit scripts or eviction policies.
-request.whenDone(keyspace.removeNamespace(name), reply -> onKeyspaceRemoved(request, name, reply));
-}}
+        } else if (isReferenced(name)) {
+            removeFromAccess(request, name);
+        } else if (keyspace == null) {
+            removeHistory(request, name);
+        } else {
+            // A new namespace of this name must not inherit scripts or eviction policies.
+            request.whenDone(
+                    keyspace.removeNamespace(name),
+                    reply -> onKeyspaceRemoved(request, name, reply));
+        }
+    }
 
-private void onKeyspaceRemoved(AdminRequest request, String name, Reply reply) {
-if (!(reply instanceof Reply.Failure failure)) { removeHistory(request, name); }
-else if (failure.message().startsWith("ERR ")) { respondInUse(request, name, Quota.REDIS_BYTES.externalName()); }
-else { respondUnavailable(request); }
-}
+    private void onKeyspaceRemoved(AdminRequest request, String name, Reply reply) {
+        if (!(reply instanceof Reply.Failure failure)) {
+            removeHistory(request, name);
+        } else if (failure.message().startsWith("ERR ")) {
+            respondInUse(request, name, Quota.REDIS_BYTES.externalName());
+        } else {
+            respondUnavailable(request);
+        }
+    }
 
-private void removeHistory(AdminRequest request, String name) {
-if (documents == null) {
+    private void removeHistory(AdminRequest request, String name) {
+        if (documents == null) {
             removeFromAccess(request, name);
         } else {
             // A new namespace of this name must not inherit the history of removed documents.

@@ -1,7 +1,5 @@
 package io.mainstay.head.http.access;
 
-import io.mainstay.keyspace.api.KeyspaceStats;
-import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.access.api.Quota;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.coordination.api.Coordination;
@@ -10,6 +8,8 @@ import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.keyspace.api.KeyspaceService;
+import io.mainstay.keyspace.api.KeyspaceStats;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespace;
@@ -59,8 +59,12 @@ final class NamespaceUsage {
                                         Quota.DOCUMENTS.externalName(),
                                         countDocuments(documents, namespace)));
         KeyspaceService keyspace = context.find(KeyspaceService.class);
-if (keyspace != null) { counts.put(Quota.REDIS_BYTES.externalName(), keyspace.stats().thenApply(stats -> redisBytes(stats, namespace))); }
-Map<String, Long> usage = withoutGroups(namespace);
+        if (keyspace != null) {
+            counts.put(
+                    Quota.REDIS_BYTES.externalName(),
+                    keyspace.stats().thenApply(stats -> redisBytes(stats, namespace)));
+        }
+        Map<String, Long> usage = withoutGroups(namespace);
         return CompletableFuture.allOf(counts.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(
                         _ -> {
@@ -94,9 +98,13 @@ Map<String, Long> usage = withoutGroups(namespace);
     }
 
     private static long redisBytes(KeyspaceStats stats, String namespace) {
-return stats.databases().stream().filter(database -> database.namespace().equals(namespace)).mapToLong(KeyspaceStats.DatabaseStats::bytes).sum(); }
+        return stats.databases().stream()
+                .filter(database -> database.namespace().equals(namespace))
+                .mapToLong(KeyspaceStats.DatabaseStats::bytes)
+                .sum();
+    }
 
-private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
+    private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
         List<TopicView> topics = namespace.clientTopics();
         usage.put(Quota.TOPICS.externalName(), (long) topics.size());
         usage.put(
@@ -123,7 +131,13 @@ private static void addTopics(TopicNamespace namespace, Map<String, Long> usage)
                             .getOrDefault(namespace, 0L));
         }
         addCoordination(namespace, usage);
-context.services().find(KeyspaceService.class).ifPresent(keyspace -> usage.put(Quota.REDIS_BYTES.externalName(), redisBytes(keyspace.localStats(), namespace)));
+        context.services()
+                .find(KeyspaceService.class)
+                .ifPresent(
+                        keyspace ->
+                                usage.put(
+                                        Quota.REDIS_BYTES.externalName(),
+                                        redisBytes(keyspace.localStats(), namespace)));
         return usage;
     }
 

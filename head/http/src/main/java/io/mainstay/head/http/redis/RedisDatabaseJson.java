@@ -1,6 +1,5 @@
 package io.mainstay.head.http.redis;
 
-
 /// A database.
 ///
 /// @param expires the number of keys with a TTL

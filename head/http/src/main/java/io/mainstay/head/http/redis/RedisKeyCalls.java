@@ -1,20 +1,22 @@
 package io.mainstay.head.http.redis;
 
-import io.mainstay.head.http.router.AdminRequest;
-import java.util.ArrayList;
-import io.mainstay.head.http.router.BadRequestException;
-import io.mainstay.keyspace.api.Bytes;
-import java.util.Collections;
-import java.util.function.Consumer;
-import io.mainstay.head.http.router.EmptyJson;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.mainstay.keyspace.api.Reply;
-
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.bytes;
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.command;
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.integer;
 import static io.mainstay.head.http.redis.KeyspaceAdminCall.items;
+
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.Reply;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// Lists, shows and deletes keys.
 final class RedisKeyCalls {
@@ -28,33 +30,66 @@ final class RedisKeyCalls {
 
     static void list(KeyspaceAdminCall call) throws BadRequestException {
         AdminRequest request = call.request();
-        byte[][] scan = command("SCAN", request.query("cursor", "0"), "MATCH", RedisText.decode(request.query("match", "*")), "COUNT", request.query("count", DEFAULT_COUNT, MAX_COUNT));
-        call.executeOne(scan, page -> describe(call, items(items(page).getLast()).stream().map(KeyspaceAdminCall::bytes).toList(),
-            keys -> request.respond(200, new RedisKeysJson(keys, nextCursor(page)))));
+        byte[][] scan =
+                command(
+                        "SCAN",
+                        request.query("cursor", "0"),
+                        "MATCH",
+                        RedisText.decode(request.query("match", "*")),
+                        "COUNT",
+                        request.query("count", DEFAULT_COUNT, MAX_COUNT));
+        call.executeOne(
+                scan,
+                page ->
+                        describe(
+                                call,
+                                items(items(page).getLast()).stream()
+                                        .map(KeyspaceAdminCall::bytes)
+                                        .toList(),
+                                keys ->
+                                        request.respond(
+                                                200, new RedisKeysJson(keys, nextCursor(page)))));
     }
 
     static void show(KeyspaceAdminCall call) throws BadRequestException {
         byte[] key = key(call.request());
         String cursor = call.request().query("cursor", "0");
-        describe(call, List.of(key), found -> {
-            if (found.isEmpty()) { respondNotFound(call); }
-            else { showValue(call, new RedisValuePage(key, found.getFirst(), cursor)); }
-        });
+        describe(
+                call,
+                List.of(key),
+                found -> {
+                    if (found.isEmpty()) {
+                        respondNotFound(call);
+                    } else {
+                        showValue(call, new RedisValuePage(key, found.getFirst(), cursor));
+                    }
+                });
     }
 
     private static void showValue(KeyspaceAdminCall call, RedisValuePage page) {
         try {
-            call.execute(page.commands(), replies -> call.request().respond(200, page.toJson(replies)));
+            call.execute(
+                    page.commands(), replies -> call.request().respond(200, page.toJson(replies)));
         } catch (NumberFormatException invalid) {
-            call.request().respondError(400, "cursor", "cursor has an invalid value", "the cursor of the previous page");
+            call.request()
+                    .respondError(
+                            400,
+                            "cursor",
+                            "cursor has an invalid value",
+                            "the cursor of the previous page");
         }
     }
 
     static void delete(KeyspaceAdminCall call) throws BadRequestException {
-        call.executeOne(command("DEL", key(call.request())), deleted -> {
-            if (integer(deleted) == 0) { respondNotFound(call); }
-            else { call.request().respond(200, new EmptyJson()); }
-        });
+        call.executeOne(
+                command("DEL", key(call.request())),
+                deleted -> {
+                    if (integer(deleted) == 0) {
+                        respondNotFound(call);
+                    } else {
+                        call.request().respond(200, new EmptyJson());
+                    }
+                });
     }
 
     static @Nullable String nextCursor(Reply scanned) {
@@ -63,29 +98,51 @@ final class RedisKeyCalls {
     }
 
     /// Describes those of the keys that still exist.
-    private static void describe(KeyspaceAdminCall call, List<byte[]> keys, Consumer<List<RedisKeyJson>> then) {
+    private static void describe(
+            KeyspaceAdminCall call, List<byte[]> keys, Consumer<List<RedisKeyJson>> then) {
         List<byte[][]> commands = new ArrayList<>();
-        for (byte[] key : keys) { Collections.addAll(commands, command("TYPE", key), command("PTTL", key), command("MEMORY", "USAGE", key)); }
-        call.execute(commands, replies -> {
-            List<RedisKeyJson> found = new ArrayList<>();
-            for (int i = 0; i < replies.size(); i += COMMANDS_PER_KEY) {
-                if (replies.get(i) instanceof Reply.Status(String type) && !type.equals("none")) {
-                    long ttlMs = integer(replies.get(i + 1));
-                    found.add(new RedisKeyJson(name(keys.get(i / COMMANDS_PER_KEY)), type, ttlMs < 0 ? null : ttlMs, integer(replies.get(i + 2))));
-                }
-            }
-            then.accept(found);
-        });
+        for (byte[] key : keys) {
+            Collections.addAll(
+                    commands,
+                    command("TYPE", key),
+                    command("PTTL", key),
+                    command("MEMORY", "USAGE", key));
+        }
+        call.execute(
+                commands,
+                replies -> {
+                    List<RedisKeyJson> found = new ArrayList<>();
+                    for (int i = 0; i < replies.size(); i += COMMANDS_PER_KEY) {
+                        if (replies.get(i) instanceof Reply.Status(String type)
+                                && !type.equals("none")) {
+                            long ttlMs = integer(replies.get(i + 1));
+                            found.add(
+                                    new RedisKeyJson(
+                                            name(keys.get(i / COMMANDS_PER_KEY)),
+                                            type,
+                                            ttlMs < 0 ? null : ttlMs,
+                                            integer(replies.get(i + 2))));
+                        }
+                    }
+                    then.accept(found);
+                });
     }
 
-    private static String name(byte[] key) { return RedisText.encode(key, MAX_NAME_BYTES) + (key.length > MAX_NAME_BYTES ? "…" : ""); }
+    private static String name(byte[] key) {
+        return RedisText.encode(key, MAX_NAME_BYTES) + (key.length > MAX_NAME_BYTES ? "…" : "");
+    }
 
     private static byte[] key(AdminRequest request) throws BadRequestException {
         String name = request.query("name", "");
         // The empty string is a valid key.
-        if (!request.http().params().contains("name")) { throw new BadRequestException("name", "name is missing", "the name of a key"); }
+        if (!request.http().params().contains("name")) {
+            throw new BadRequestException("name", "name is missing", "the name of a key");
+        }
         return RedisText.decode(name);
     }
 
-    private static void respondNotFound(KeyspaceAdminCall call) { call.request().respondError(404, "no-key", "key not found in database " + call.database(), ""); }
+    private static void respondNotFound(KeyspaceAdminCall call) {
+        call.request()
+                .respondError(404, "no-key", "key not found in database " + call.database(), "");
+    }
 }

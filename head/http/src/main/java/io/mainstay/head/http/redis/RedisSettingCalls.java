@@ -1,13 +1,14 @@
 package io.mainstay.head.http.redis;
 
-import io.mainstay.head.http.router.AdminRequest;
-import java.util.Arrays;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.KeyspaceStats;
-import java.util.List;
 import io.mainstay.keyspace.api.RedisCommands;
+
+import java.util.Arrays;
+import java.util.List;
 
 /// Reports and changes the memory limit and the eviction policies.
 final class RedisSettingCalls {
@@ -17,18 +18,32 @@ final class RedisSettingCalls {
     private RedisSettingCalls() {}
 
     static void status(KeyspaceAdminCall call) {
-        call.request().whenDone(call.keyspace().stats(), stats -> call.request().respond(200, toJson(stats, call.namespace())));
+        call.request()
+                .whenDone(
+                        call.keyspace().stats(),
+                        stats -> call.request().respond(200, toJson(stats, call.namespace())));
     }
 
     private static RedisStatusJson toJson(KeyspaceStats stats, String namespace) {
         RedisDatabaseJson[] databases = new RedisDatabaseJson[RedisCommands.DATABASES];
-        Arrays.setAll(databases, number -> new RedisDatabaseJson(number, 0, 0, 0, EvictionPolicy.NOEVICTION.externalName()));
+        Arrays.setAll(
+                databases,
+                number ->
+                        new RedisDatabaseJson(
+                                number, 0, 0, 0, EvictionPolicy.NOEVICTION.externalName()));
         for (KeyspaceStats.DatabaseStats used : stats.databases()) {
             if (used.namespace().equals(namespace)) {
-                databases[used.number()] = new RedisDatabaseJson(used.number(), used.keys(), used.expires(), used.bytes(), used.policy().externalName());
+                databases[used.number()] =
+                        new RedisDatabaseJson(
+                                used.number(),
+                                used.keys(),
+                                used.expires(),
+                                used.bytes(),
+                                used.policy().externalName());
             }
         }
-        return new RedisStatusJson(stats.usedBytes(), stats.maxBytes(), stats.isLimitAutomatic(), List.of(databases));
+        return new RedisStatusJson(
+                stats.usedBytes(), stats.maxBytes(), stats.isLimitAutomatic(), List.of(databases));
     }
 
     static void setMemoryLimit(KeyspaceAdminCall call) {
@@ -37,26 +52,46 @@ final class RedisSettingCalls {
             request.denyByAcl("change the memory limit of all namespaces");
             return;
         }
-        request.readBody(BODY_BYTES, body -> {
-            long bytes = body.longValue("maxBytes", 0, Long.MAX_VALUE, -1);
-            body.rejectUnknownFields();
-            if (bytes < 0) { throw new BadRequestException("maxBytes", "maxBytes is missing", "a number of bytes, or 0 for automatic"); }
-            call.respondAfter(call.keyspace().setMemoryLimit(bytes));
-        });
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    long bytes = body.longValue("maxBytes", 0, Long.MAX_VALUE, -1);
+                    body.rejectUnknownFields();
+                    if (bytes < 0) {
+                        throw new BadRequestException(
+                                "maxBytes",
+                                "maxBytes is missing",
+                                "a number of bytes, or 0 for automatic");
+                    }
+                    call.respondAfter(call.keyspace().setMemoryLimit(bytes));
+                });
     }
 
     static void setEviction(KeyspaceAdminCall call) {
-        call.request().readBody(BODY_BYTES, body -> {
-            EvictionPolicy policy = parsePolicy(body.requiredString("eviction"));
-            body.rejectUnknownFields();
-            call.respondAfter(call.keyspace().setEvictionPolicy(call.namespace(), call.database(), policy));
-        });
+        call.request()
+                .readBody(
+                        BODY_BYTES,
+                        body -> {
+                            EvictionPolicy policy = parsePolicy(body.requiredString("eviction"));
+                            body.rejectUnknownFields();
+                            call.respondAfter(
+                                    call.keyspace()
+                                            .setEvictionPolicy(
+                                                    call.namespace(), call.database(), policy));
+                        });
     }
 
     private static EvictionPolicy parsePolicy(String name) throws BadRequestException {
         EvictionPolicy policy = EvictionPolicy.ofExternalName(name);
         if (policy == null) {
-            throw new BadRequestException("eviction", "unsupported eviction policy '" + name + "'", String.join(", ", Arrays.stream(EvictionPolicy.values()).map(EvictionPolicy::externalName).toList()));
+            throw new BadRequestException(
+                    "eviction",
+                    "unsupported eviction policy '" + name + "'",
+                    String.join(
+                            ", ",
+                            Arrays.stream(EvictionPolicy.values())
+                                    .map(EvictionPolicy::externalName)
+                                    .toList()));
         }
         return policy;
     }
