@@ -512,6 +512,7 @@
         <module>it/fixtures/rocketmq-peer</module>
         <module>it/fixtures/redis-frameworks</module>
         <module>it/fixtures/seata-older</module>
+        <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>
       </modules>

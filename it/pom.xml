@@ -173,6 +173,8 @@
       <groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><version>3.2.2</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Must be last: it bundles old versions of the LZ4 and Zstandard libraries. -->
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client-java</artifactId><version>5.2.2</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -263,6 +265,10 @@
         </dependency>
         <dependency>
           <groupId>io.mainstay</groupId><artifactId>mainstay-config-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq-spring</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>

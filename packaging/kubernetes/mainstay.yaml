@@ -54,6 +54,7 @@ spec:
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
     - {name: rocketmq, port: 9876, targetPort: rocketmq}
     - {name: rocketmq-broker, port: 10911, targetPort: rocketmq-broker}
+    - {name: rocketmq-grpc, port: 8081, targetPort: rocketmq-grpc}
     - {name: redis, port: 6379, targetPort: redis}
     - {name: redis-sentinel, port: 26379, targetPort: redis-sentinel}
     - {name: seata, port: 8091, targetPort: seata}
@@ -141,6 +142,7 @@ spec:
             - {name: nacos-grpc, containerPort: 9848}
             - {name: rocketmq, containerPort: 9876}
             - {name: rocketmq-broker, containerPort: 10911}
+            - {name: rocketmq-grpc, containerPort: 8081}
             - {name: redis, containerPort: 6379}
             - {name: redis-sentinel, containerPort: 26379}
             - {name: seata, containerPort: 8091}

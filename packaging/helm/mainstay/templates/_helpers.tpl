@@ -30,6 +30,7 @@ nacos: 8848
 nacos-grpc: 9848
 rocketmq: 9876
 rocketmq-broker: 10911
+rocketmq-grpc: 8081
 spring-config: 8888
 apollo: 8080
 management: 15672

@@ -134,6 +134,11 @@ public final class ExamplePaths {
         return target("examples/spring-cloud-alibaba");
     }
 
+    /// Applications on rocketmq-spring and the Stream binder; built for long tests only.
+    public static Path rocketMqSpring() {
+        return target("it/fixtures/rocketmq-spring");
+    }
+
     static Path gateway() {
         return target("examples/gateway");
     }

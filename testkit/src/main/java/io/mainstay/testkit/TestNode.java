@@ -28,6 +28,7 @@ public abstract class TestNode implements AutoCloseable {
                     "kafka-tls",
                     "rocketmq",
                     "rocketmq-broker",
+                    "rocketmq-grpc",
                     "seata");
 
     private static final int NACOS_GRPC_OFFSET = 1_000;
@@ -193,6 +194,11 @@ public abstract class TestNode implements AutoCloseable {
     /// Returns the value for a Nacos client's `serverAddr`.
     public String nacosAddress() {
         return address + ":" + nacosPort();
+    }
+
+    /// Returns the endpoint for a RocketMQ gRPC client; needs `rocketmq-grpc.enabled`.
+    public String rocketMqGrpcAddress() {
+        return address + ":" + port("rocketmq-grpc");
     }
 
     /// Stops the node gracefully.

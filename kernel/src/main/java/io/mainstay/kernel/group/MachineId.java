@@ -59,6 +59,8 @@ public enum MachineId {
     KEYSPACE(36, FormatLevel.V0_3),
     /// The initial voters of the keyspace group; in `meta`.
     KEYSPACE_GROUP(37, FormatLevel.V0_3),
+    /// The cursors of RocketMQ's pop consumers; in the data groups.
+    POP(34, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

@@ -98,6 +98,11 @@ public record RpcMethod<Q, A>(
 
         public static final int DOCUMENT_LISTENERS = 160;
 
+        /// Conditional commits of consumer offsets.
+        public static final int TOPIC_FETCH_COMMITTED = 179;
+
+        public static final int TOPIC_SWAP_OFFSET = 180;
+
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int ELECT_PREFERRED_LEADER = 200;

@@ -20,6 +20,7 @@ import io.mainstay.head.rabbitmq.RabbitHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
 import io.mainstay.head.redis.RedisHeadFactory;
 import io.mainstay.head.rocketmq.RocketMqHeadFactory;
+import io.mainstay.head.rocketmq.grpc.RocketMqGrpcHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -66,6 +67,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new RabbitMetricsHeadFactory(),
                             new KafkaHeadFactory(),
                             new RocketMqHeadFactory(),
+                            new RocketMqGrpcHeadFactory(),
                             new ZooKeeperHeadFactory(),
                             new RedisHeadFactory(),
                             new DtmHeadFactory(),

@@ -45,6 +45,10 @@ import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.state.RegistryMachine;
+import io.mainstay.rocketmq.pop.state.CursorKey;
+import io.mainstay.rocketmq.pop.state.PopCodecs;
+import io.mainstay.rocketmq.pop.state.PopCommand;
+import io.mainstay.rocketmq.pop.state.PopMachine;
 import io.mainstay.topics.command.AclCommand;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.GroupSettingCommand;
@@ -199,6 +203,25 @@ final class MachineCatalog {
                                                             "",
                                                             "",
                                                             List.of())))),
+                    GoldenMachine.of(
+                                    PopMachine::new,
+                                    PopCommand.class,
+                                    PopCodecs.COMMAND::write,
+                                    _ -> PopCodecs.LEVEL)
+                            .withExamples(
+                                    List.of(
+                                            new PopCommand.Seek(
+                                                    new CursorKey(1, "billing"), 0, 7, 10),
+                                            new PopCommand.Take(
+                                                    new CursorKey(1, "billing"),
+                                                    1_700_000_000_100L << 10,
+                                                    0,
+                                                    13,
+                                                    false,
+                                                    500,
+                                                    List.of(10L),
+                                                    List.of(new PopCommand.Parked(12, 3, 9)),
+                                                    List.of()))),
                     GoldenMachine.of(
                             RowLockMachine::new,
                             RowLockCommand.class,

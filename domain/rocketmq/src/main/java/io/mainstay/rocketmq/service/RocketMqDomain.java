@@ -1,7 +1,9 @@
 package io.mainstay.rocketmq.service;
 
+import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -9,16 +11,26 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.rocketmq.api.NodeEndpoints;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSettings;
+import io.mainstay.rocketmq.pop.PopConsumers;
+import io.mainstay.rocketmq.pop.state.PopMachine;
+import io.mainstay.rocketmq.pop.state.PopReply;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Starts the [Broker] on top of the topics domain.
 public final class RocketMqDomain implements Domain {
     private final DomainContext context;
+    private final ReplicatedService<PopMachine, PopReply> cursors = PopConsumers.newService();
     private @Nullable Broker broker;
 
     private RocketMqDomain(DomainContext context) {
@@ -46,7 +58,7 @@ public final class RocketMqDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return List.of();
+        return ReplicatedService.machinesFor(group, List.of(cursors));
     }
 
     @Override
@@ -58,6 +70,31 @@ public final class RocketMqDomain implements Domain {
                         context.settings(),
                         () -> context.placement().placement().level() >= FormatLevel.V0_3);
         context.services().register(Broker.class, broker);
+        TopicNamespaces namespaces = context.services().get(TopicNamespaces.class);
+        var consumers =
+                new PopConsumers(
+                        context.platform(),
+                        context.services().get(ServiceRuntime.class),
+                        cursors,
+                        name -> namespaces.in(name).conditionalOffsets(),
+                        namespaces::view);
+        context.services().register(PopConsumers.class, consumers);
+        context.services().register(NodeEndpoints.class, this::endpoints);
+    }
+
+    private Map<Integer, String> endpoints(String listener) {
+        Map<Integer, String> found = new TreeMap<>();
+        context.services()
+                .get(ClusterManager.class)
+                .members()
+                .byNode()
+                .forEach(
+                        (node, member) -> {
+                            if (member.clients().get(listener) instanceof String url) {
+                                found.put(node, AdvertisedAddress.of(url, member.address()));
+                            }
+                        });
+        return found;
     }
 
     @Override
@@ -69,6 +106,7 @@ public final class RocketMqDomain implements Domain {
 
     @Override
     public void close() {
+        cursors.close();
         if (broker != null) {
             broker.close();
         }

@@ -7,6 +7,7 @@ import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Platform;
+import io.mainstay.topics.api.ConditionalOffsets;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -74,6 +75,7 @@ public final class ConsumerGroupCoordinator {
     private final OffsetRequestHandler offsets;
     private final GroupRequestRouter requests;
     final GroupOffsetService offsetService;
+    final ConditionalOffsetService conditionalService;
 
     /// `null` if there are no other nodes.
     private final @Nullable ClusterConsumerGroupAdmin clusterAdmin;
@@ -163,7 +165,8 @@ public final class ConsumerGroupCoordinator {
                         partitions,
                         shared.meta,
                         topicStore::topics,
-                        transactions);
+                        transactions,
+                        new OffsetWriteGuard());
         this.requests = new GroupRequestRouter(service(), offsets);
         this.offsetService =
                 new GroupOffsetService(
@@ -179,6 +182,7 @@ public final class ConsumerGroupCoordinator {
                                 localAdmin(),
                                 this::coordinator,
                                 coordinatorPartitions::leaders);
+        this.conditionalService = new ConditionalOffsetService(offsetService, offsets);
         service().startup(() -> partitionCount);
         timer.setWakeup(shared.wakeup);
     }
@@ -334,6 +338,10 @@ public final class ConsumerGroupCoordinator {
     /// Returns the cluster-wide view of consumer groups for the admin API.
     public ConsumerGroupAdmin admin() {
         return clusterAdmin == null ? localAdmin() : clusterAdmin;
+    }
+
+    public ConditionalOffsets conditionalOffsets() {
+        return conditionalService;
     }
 
     public GroupOffsetStore offsetStore() {

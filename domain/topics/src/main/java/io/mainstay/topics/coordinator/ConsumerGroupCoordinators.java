@@ -70,6 +70,8 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
                         shares,
                         ticker::wakeUp,
                         rpc);
+        ConditionalOffsetService.serve(
+                storage.leaders(), namespace -> in(namespace).conditionalService);
         GroupOffsetService.serve(storage.leaders(), namespace -> in(namespace).offsetService);
         if (rpc != null) {
             ClusterConsumerGroupAdmin.serve(

@@ -120,8 +120,7 @@ final class GroupOffsetService implements GroupOffsetStore {
                                 done));
     }
 
-    private static <A> void respond(
-            int raftGroup, CompletableFuture<A> result, Consumer<Result<A>> done) {
+    static <A> void respond(int raftGroup, CompletableFuture<A> result, Consumer<Result<A>> done) {
         var _ =
                 result.whenComplete(
                         (value, failure) ->
@@ -143,7 +142,7 @@ final class GroupOffsetService implements GroupOffsetStore {
                 .thenApply(ReaderOffsets::position);
     }
 
-    private <Q, A> CompletableFuture<A> call(String group, RpcMethod<Q, A> method, Q request) {
+    <Q, A> CompletableFuture<A> call(String group, RpcMethod<Q, A> method, Q request) {
         return partitions
                 .ensureTopic()
                 .thenCompose(
@@ -199,21 +198,27 @@ final class GroupOffsetService implements GroupOffsetStore {
 
     /// The result lacks the partitions of deleted topics.
     private CompletableFuture<Map<Long, ReaderOffsets>> read(String group, List<Long> ids) {
+        return read(group, ids, false);
+    }
+
+    /// @param isStable whether to include the writes that are enqueued, and wait for them
+    CompletableFuture<Map<Long, ReaderOffsets>> read(
+            String group, List<Long> ids, boolean isStable) {
         TopicsView known = offsets.topics().get();
         return ids.stream().allMatch(id -> known.topicOf(id) != null)
-                ? read(group, ids, known)
+                ? read(group, ids, isStable, known)
                 : partitions
                         .topicStore()
                         .awaitCurrentTopics()
                         .thenCompose(
                                 current ->
                                         current
-                                                ? read(group, ids, offsets.topics().get())
+                                                ? read(group, ids, isStable, offsets.topics().get())
                                                 : fail(ConsumerGroupAdmin.UNAVAILABLE));
     }
 
     private CompletableFuture<Map<Long, ReaderOffsets>> read(
-            String group, List<Long> ids, TopicsView topics) {
+            String group, List<Long> ids, boolean isStable, TopicsView topics) {
         OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(group);
         for (long id : ids) {
             if (topics.topicOf(id) instanceof TopicView topic) {
@@ -227,7 +232,7 @@ final class GroupOffsetService implements GroupOffsetStore {
         return offsets.fetch(
                         LocalConsumerGroupAdmin.internalContext(ApiKeys.OFFSET_FETCH),
                         request,
-                        false)
+                        isStable)
                 .thenApply(response -> byPartition(response, topics));
     }
 
@@ -281,7 +286,7 @@ final class GroupOffsetService implements GroupOffsetStore {
                 .thenApply(response -> errorOf(request.group, response));
     }
 
-    private static String errorOf(String group, OffsetCommitResponseData response) {
+    static String errorOf(String group, OffsetCommitResponseData response) {
         Errors error = GroupOffsetResetter.firstError(response);
         return switch (error) {
             case NONE -> "";

@@ -71,7 +71,7 @@ record GroupRequestRouter(GroupCoordinatorService service, OffsetRequestHandler 
                             .thenApply(
                                     groups -> new DescribeGroupsResponseData().setGroups(groups));
             case DeleteGroupsRequestData data ->
-                    service.deleteGroups(context, data.groupsNames(), BUFFERS)
+                    offsets.deleteGroups(context, data.groupsNames())
                             .thenApply(
                                     results -> new DeleteGroupsResponseData().setResults(results));
             case ConsumerGroupHeartbeatRequestData data ->

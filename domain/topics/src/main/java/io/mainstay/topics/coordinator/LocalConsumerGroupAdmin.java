@@ -20,7 +20,6 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.jspecify.annotations.Nullable;
 
@@ -246,10 +245,7 @@ record LocalConsumerGroupAdmin(
         if (topicStore.topics().topic(ConsumerGroupCoordinator.TOPIC) == null) {
             return CompletableFuture.completedFuture(new DeleteOutcome.NotFound());
         }
-        return service.deleteGroups(
-                        internalContext(ApiKeys.DELETE_GROUPS),
-                        List.of(name),
-                        BufferSupplier.NO_CACHING)
+        return offsets.deleteGroups(internalContext(ApiKeys.DELETE_GROUPS), List.of(name))
                 .thenApply(results -> deleteOutcome(name, results.iterator().next().errorCode()))
                 .exceptionally(failure -> new DeleteOutcome.Unknown(UNAVAILABLE));
     }

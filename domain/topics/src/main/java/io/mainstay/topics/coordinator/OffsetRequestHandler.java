@@ -16,6 +16,7 @@ import io.mainstay.topics.coordinator.ProducerTransactionRpcs.Verification;
 import io.mainstay.topics.coordinator.TransactionGuards.Guard;
 
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -54,7 +55,8 @@ record OffsetRequestHandler(
         List<GroupCoordinatorPartition> partitions,
         RaftGroup meta,
         Supplier<TopicsView> topics,
-        TransactionStateStore transactions) {
+        TransactionStateStore transactions,
+        OffsetWriteGuard writes) {
 
     private static final BufferSupplier BUFFERS = BufferSupplier.NO_CACHING;
 
@@ -80,8 +82,15 @@ record OffsetRequestHandler(
     CompletableFuture<OffsetDeleteResponseData> delete(
             AuthorizableRequestContext context, OffsetDeleteRequestData request) {
         var unknown = UnknownPartitionFilter.remove(request, topics.get());
-        return service.deleteOffsets(context, request, BUFFERS)
+        return writes.write(
+                        List.of(request.groupId()),
+                        () -> service.deleteOffsets(context, request, BUFFERS))
                 .thenApply(response -> unknown.merge(response).build().data());
+    }
+
+    CompletableFuture<DeletableGroupResultCollection> deleteGroups(
+            AuthorizableRequestContext context, List<String> groups) {
+        return writes.write(groups, () -> service.deleteGroups(context, groups, BUFFERS));
     }
 
     /// Reports errors in the response instead of failing.
@@ -141,7 +150,9 @@ record OffsetRequestHandler(
         if (request.topics().isEmpty()) {
             return CompletableFuture.completedFuture(unknown);
         }
-        return service.commitOffsets(context, request, BUFFERS)
+        return writes.write(
+                        List.of(request.groupId()),
+                        () -> service.commitOffsets(context, request, BUFFERS))
                 .thenApply(known -> UnknownPartitionFilter.merge(unknown, known));
     }
 

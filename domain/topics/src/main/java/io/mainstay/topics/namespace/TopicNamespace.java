@@ -1,6 +1,7 @@
 package io.mainstay.topics.namespace;
 
 import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.ConditionalOffsets;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerLag;
 import io.mainstay.topics.api.GroupOffsetStore;
@@ -29,6 +30,10 @@ public record TopicNamespace(
 
     public ConsumerGroupAdmin groupAdmin() {
         return groups.admin();
+    }
+
+    public ConditionalOffsets conditionalOffsets() {
+        return groups.conditionalOffsets();
     }
 
     public GroupOffsetStore groupOffsets() {

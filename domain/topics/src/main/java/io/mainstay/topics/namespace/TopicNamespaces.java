@@ -10,6 +10,7 @@ import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ShareGroupDelivery;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 
@@ -65,6 +66,11 @@ public final class TopicNamespaces {
     /// Returns the topics of all namespaces, including the internal ones.
     public Collection<TopicView> allTopics() {
         return cluster.topics.topics().all();
+    }
+
+    /// Returns the view of the cluster.
+    public TopicsView view() {
+        return cluster.topics.topics();
     }
 
     private TopicNamespace create(String namespace) {

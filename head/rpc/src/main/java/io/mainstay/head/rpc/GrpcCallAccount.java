@@ -18,10 +18,10 @@ public final class GrpcCallAccount extends ServerStreamTracer {
     private static final int BYTES_PER_FRAME = 128;
 
     private final GrpcConnectionAccount connection;
-    private final long baseBytes;
 
     // Guarded by this.
     private int references = 1;
+    private long baseBytes;
     private long inputBytes;
     private long frameOverheadBytes;
     private boolean keepsInput;
@@ -46,6 +46,19 @@ public final class GrpcCallAccount extends ServerStreamTracer {
     /// Returns the counters of the call's connection.
     public ClientTraffic traffic() {
         return connection.traffic();
+    }
+
+    public boolean isConnected() {
+        return connection.isOpen();
+    }
+
+    /// Charges more memory to the call until it ends, if the budget has room.
+    public synchronized boolean tryReserve(long bytes) {
+        if (references == 0 || !connection.tryReserveInput(bytes, inputBytes)) {
+            return false;
+        }
+        baseBytes += bytes;
+        return true;
     }
 
     /// Closes the socket, with all its calls. Also works after this call has ended.

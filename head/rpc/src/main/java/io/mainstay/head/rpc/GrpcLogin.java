@@ -87,7 +87,8 @@ public final class GrpcLogin {
         }
     }
 
-    static @Nullable Principal implicitUser(
+    /// Returns the user of the client's certificate or address, or `null`.
+    public static @Nullable Principal implicitUser(
             Authenticator authenticator, ClientLogin login, Metadata headers) {
         return login.hasCertificate()
                         || (authenticator.isRequired()

@@ -65,6 +65,13 @@ public final class GrpcServer implements Head {
     /// The limits that depend on the protocol.
     public record CallLimits(int messageBytes, int metadataBytes, int callsPerConnection) {}
 
+    private enum TlsMode {
+        /// Only TLS if there is a certificate, and otherwise only plaintext.
+        EXCLUSIVE,
+        OPTIONAL,
+        SELF_SIGNED
+    }
+
     private final GrpcBudget budget;
     private final ProtocolTraffic traffic;
     private final CallLimits limits;
@@ -109,7 +116,7 @@ public final class GrpcServer implements Head {
     public void listen(
             String id, String host, int port, @Nullable TlsKeyFiles tls, @Nullable Path clientCa)
             throws PortUnavailableException {
-        listen(id, host, port, tls, clientCa, false);
+        open(id, host, port, tls, clientCa, TlsMode.EXCLUSIVE);
     }
 
     /// Opens a port that accepts both TLS and plaintext during a migration, for clients that cannot be given a second port.
@@ -118,29 +125,43 @@ public final class GrpcServer implements Head {
     public void listenOnOnePort(String id, HeadContext context, HeadPort encryptedLike, int port)
             throws PortUnavailableException {
         SettingValues settings = context.settings();
-        listen(
+        open(
                 id,
                 context.host(),
                 port,
                 context.tls(),
                 TlsSettings.clientCa(settings),
-                encryptedLike.acceptsPlaintext(settings));
+                encryptedLike.acceptsPlaintext(settings) ? TlsMode.OPTIONAL : TlsMode.EXCLUSIVE);
     }
 
-    private void listen(
+    /// Like [#listenOnOnePort], but also accepts TLS if the node has no certificate.
+    public void listenWithSelfSignedFallback(HeadContext context, HeadPort port)
+            throws PortUnavailableException {
+        int number = port.port(context.settings());
+        if (context.tls() == null) {
+            open(port.id(), context.host(), number, null, null, TlsMode.SELF_SIGNED);
+        } else {
+            listenOnOnePort(port.id(), context, port, number);
+        }
+    }
+
+    private void open(
             String id,
             String host,
             int port,
             @Nullable TlsKeyFiles tls,
             @Nullable Path clientCa,
-            boolean isTlsOptional)
+            TlsMode mode)
             throws PortUnavailableException {
         try {
+            SslContext ssl = null;
+            if (tls != null) {
+                ssl = sslContext(TlsKeyMaterial.read("certificate", "key", tls), clientCa);
+            } else if (mode == TlsMode.SELF_SIGNED) {
+                ssl = sslContext(SelfSignedKeys.create(), null);
+            }
             Server server =
-                    build(
-                                    new InetSocketAddress(host, port),
-                                    tls == null ? null : sslContext(tls, clientCa),
-                                    isTlsOptional)
+                    build(new InetSocketAddress(host, port), ssl, mode != TlsMode.EXCLUSIVE)
                             .start();
             servers.add(server);
             endpoints.add(new Endpoint(id, tls == null ? "http" : "https", host, server.getPort()));
@@ -180,9 +201,8 @@ public final class GrpcServer implements Head {
         return builder.build();
     }
 
-    private static SslContext sslContext(TlsKeyFiles files, @Nullable Path clientCa)
-            throws SSLException, TlsKeyMaterial.InvalidFileException {
-        TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
+    private static SslContext sslContext(TlsKeyMaterial keys, @Nullable Path clientCa)
+            throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
         if (clientCa != null) {
             builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);

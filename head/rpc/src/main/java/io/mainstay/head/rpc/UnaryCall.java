@@ -38,6 +38,8 @@ public final class UnaryCall {
     private final Metadata headers;
     private final GrpcCallAccount account = GrpcCallAccount.current();
     private Runnable releaseHold = () -> {};
+    private Runnable onCancel = () -> {};
+    private boolean hasSentHeaders;
     private boolean isEnded;
 
     private UnaryCall(ServerCall<byte[], byte[]> call, Metadata headers) {
@@ -65,6 +67,16 @@ public final class UnaryCall {
                     reader.onAuthenticated(new AuthResult.Granted(Principal.ANONYMOUS));
                     return reader;
                 });
+    }
+
+    /// Lets a method [#send] a bounded number of messages before it responds.
+    public static ServerMethodDefinition<byte[], byte[]> withStreamedResponse(
+            ServerMethodDefinition<byte[], byte[]> method) {
+        return ServerMethodDefinition.create(
+                method.getMethodDescriptor().toBuilder()
+                        .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+                        .build(),
+                method.getServerCallHandler());
     }
 
     private static ServerMethodDefinition<byte[], byte[]> define(
@@ -131,11 +143,41 @@ public final class UnaryCall {
         return account.traffic();
     }
 
-    public void respond(byte[] response) {
-        if (!isEnded) {
-            call.sendHeaders(new Metadata());
-            call.sendMessage(response);
+    /// Returns gRPC's call, for a protocol with its own authentication.
+    public ServerCall<?, ?> serverCall() {
+        return call;
+    }
+
+    public Metadata headers() {
+        return headers;
+    }
+
+    /// Whether the call was ended or cancelled.
+    public boolean isEnded() {
+        return isEnded;
+    }
+
+    /// Runs a task when the client cancels, or now if it has. The handler must still end the call.
+    public void onCancel(Runnable task) {
+        onCancel = task;
+        if (isEnded) {
+            task.run();
         }
+    }
+
+    /// Sends one message of a [streamed response][#withStreamedResponse].
+    public void send(byte[] message) {
+        if (!isEnded) {
+            if (!hasSentHeaders) {
+                hasSentHeaders = true;
+                call.sendHeaders(new Metadata());
+            }
+            call.sendMessage(message);
+        }
+    }
+
+    public void respond(byte[] response) {
+        send(response);
         end(Status.OK);
     }
 
@@ -212,6 +254,7 @@ public final class UnaryCall {
         public void onCancel() {
             isEnded = true;
             timeout.cancel(false);
+            onCancel.run();
         }
 
         @Override

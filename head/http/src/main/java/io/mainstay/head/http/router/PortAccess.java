@@ -24,6 +24,7 @@ public final class PortAccess {
             List.of(
                     "kafka",
                     "rocketmq",
+                    "rocketmq-grpc",
                     "dtm",
                     "dtm-grpc",
                     "seata",
