@@ -31,6 +31,10 @@ final class HoldPolicy {
         if (delay != null) {
             throw BrokerException.invalidMessage("A transactional message cannot be delayed");
         }
+        if (message.uniqueKey().isEmpty()) {
+            throw BrokerException.invalidMessage(
+                    "A transactional message needs the property " + Message.UNIQUE_KEY);
+        }
         long seconds = number(message, Message.FIRST_CHECK_SECONDS);
         return Hold.halfMessage(
                 seconds > 0 ? TimeUnit.SECONDS.toMillis(seconds) : firstCheckMs,

@@ -314,15 +314,19 @@ public final class MessageReader {
             return CompletableFuture.allOf();
         }
 
-        /// Moves the offset back to the first matching record that does not fit.
+        /// Moves the offset back to the first record that does not fit.
         private List<StoredMessage> select(List<Entry> records) {
             List<StoredMessage> messages = new ArrayList<>();
             long room = Math.min(request.maxBytes(), MAX_READ_BYTES);
             for (Entry record : records) {
+                if (messages.size() == maxMessages) {
+                    offset = record.offset();
+                    break;
+                }
                 StoredMessage stored = RecordMapping.decode(topic, queue, record);
                 if (request.filter().matches(stored.message()::property)) {
                     room -= stored.message().bytes();
-                    if (messages.size() == maxMessages || (room < 0 && !messages.isEmpty())) {
+                    if (room < 0 && !messages.isEmpty()) {
                         offset = record.offset();
                         break;
                     }
