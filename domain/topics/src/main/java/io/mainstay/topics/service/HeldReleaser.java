@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.TopicView;
@@ -83,6 +84,15 @@ final class HeldReleaser {
 
     /// Returns a verified copy. May block.
     static byte[] readBatch(RaftGroup group, HeldEntry entry) throws IOException {
+        // A verified read loads the whole journal record, and due times scatter the reads.
+        UncheckedRange direct = group.payloads().unchecked(entry.address(), entry.status().bytes());
+        if (direct != null) {
+            byte[] batch = new byte[entry.status().bytes()];
+            if (direct.copyTo(ByteBuffer.wrap(batch))
+                    && BatchRules.isIntact(ByteBuffer.wrap(batch))) {
+                return batch;
+            }
+        }
         ByteBuffer stored = group.payloads().read(entry.address(), entry.status().bytes());
         if (!BatchRules.isIntact(stored)) {
             throw new IOException(
