@@ -104,7 +104,7 @@ enum ClusterFault {
         return true;
     }
 
-    private static boolean isolate(int one, int nodes, TestNetwork network, long ms)
+    static boolean isolate(int one, int nodes, TestNetwork network, long ms)
             throws InterruptedException {
         for (int other = 0; other < nodes; other++) {
             if (other != one) {
