@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-testkit</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
     <dependency>
       <groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId>

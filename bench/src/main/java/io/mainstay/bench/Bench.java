@@ -12,6 +12,7 @@ import io.mainstay.bench.redis.RedisBench;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.HeartbeatScaleBench;
 import io.mainstay.bench.registry.RegistryBench;
+import io.mainstay.bench.rocketmq.RocketMqBench;
 import io.mainstay.bench.scale.ScaleBench;
 import io.mainstay.bench.threads.ThreadsBench;
 import io.mainstay.bench.transactions.TransactionBench;
@@ -40,6 +41,7 @@ import java.util.Optional;
             NacosBench.class,
             RedisBench.class,
             KafkaBench.class,
+            RocketMqBench.class,
             StorageBench.class,
             KernelBench.class,
             TransactionBench.class

@@ -61,7 +61,7 @@ public final class RocketMqServerProcess implements AutoCloseable {
 
     /// Returns the JVM flags of any RocketMQ program. Without a name server address, it would request
     /// one from a host on the internet.
-    static List<String> flags(Path directory, String nameServerAddress) {
+    public static List<String> flags(Path directory, String nameServerAddress) {
         return List.of(
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",

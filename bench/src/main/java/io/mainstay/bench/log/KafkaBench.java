@@ -177,7 +177,7 @@ public final class KafkaBench implements Callable<Integer> {
     }
 
     /// Deletes a data directory, which holds gigabytes of records. The server logs are kept.
-    static void deleteRecursively(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
