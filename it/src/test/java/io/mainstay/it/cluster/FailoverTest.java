@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Clients of the registry, a queue, dtm, Seata and Nacos continue when one node of three is killed. They
+/// Clients of the registry, a queue, dtm, Seata, Nacos and Redis continue when one node of three is killed. They
 /// share one cluster, which is most of the cost. The fault tests of `--long` go further.
 @ExtendWith(ClusterPermit.class)
 class FailoverTest {
@@ -35,7 +35,7 @@ class FailoverTest {
                 NacosWorkload nacos =
                         new NacosWorkload(
                                 cluster.nodes(), Collections.nCopies(4, NacosClientVersion.V3));
-                CheckedQueue queue =
+                RedisWorkload redis = new RedisWorkload(cluster.nodes(), 1); CheckedQueue queue =
                         new CheckedQueue(
                                 "orders",
                                 cluster.nodes().get(0).amqpPort(),
@@ -52,7 +52,7 @@ class FailoverTest {
                         "a registration at each node",
                         Workload.DEADLINE,
                         () -> registry.registered().size() >= nodes.size());
-                NodeProcess leader = cluster.leader(queue.name);
+                redis.awaitProgress(); NodeProcess leader = cluster.leader(queue.name);
                 NodeProcess other = nodes.get((nodes.indexOf(leader) + 1) % nodes.size());
                 queue.moveAwayFrom(leader.amqpPort(), other.amqpPort());
 
@@ -63,7 +63,7 @@ class FailoverTest {
                         "confirms from the queue's next leader",
                         Workload.DEADLINE,
                         () -> queue.confirmed.get() > confirmed + MESSAGES_PER_SECOND);
-                queue.stopAndDrain();
+                redis.awaitProgress(); redis.close(); queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
                 try (HeartbeatingClient late =
                         new HeartbeatingClient("LATE", "late", 60, nodes, nodes.indexOf(leader))) {
@@ -77,7 +77,7 @@ class FailoverTest {
 
                 nacos.awaitListeners();
                 leader.restart();
-                cluster.awaitHealth();
+                cluster.awaitHealth(); redis.stopAndVerify();
                 RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());
                 assertThat(registry.violations()).isEmpty();
             }

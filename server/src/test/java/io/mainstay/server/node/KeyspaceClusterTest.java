@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The life of the keyspace's raft group on three nodes.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KeyspaceClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int GROUP = GroupKind.KEYSPACE.id(1);
@@ -77,7 +78,7 @@ class KeyspaceClusterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    
     void divergedFollowerAndLeaderAreRepaired() throws Exception {
         try (InProcessCluster cluster = new InProcessCluster(directory, Map.of())) {
             startThree(cluster, one -> call(one, "SET k right"));

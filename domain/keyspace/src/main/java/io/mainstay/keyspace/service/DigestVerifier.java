@@ -236,10 +236,7 @@ final class DigestVerifier {
         divergedOffset = offset;
         divergedAt = clock.nanoTime();
         nextFullCheckAt = divergedAt;
-        if (isLeader()) {
-            host.resign();
-        } else {
-            group.skipLog();
-        }
+        // Falling behind also keeps the leader balancer from returning the leadership.
+group.skipLog(); if (isLeader()) { host.resign(); }
     }
 }

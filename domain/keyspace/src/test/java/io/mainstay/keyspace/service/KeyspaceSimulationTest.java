@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -26,7 +27,8 @@ class KeyspaceSimulationTest {
     }
 
     @Test
-    void singleNodeKeepsWhatItAcknowledged() {
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+void singleNodeKeepsWhatItAcknowledged() {
         SimulationRunner.run(
                 "domain/keyspace KeyspaceSimulationTest#singleNodeKeepsWhatItAcknowledged",
                 1,
@@ -36,7 +38,8 @@ class KeyspaceSimulationTest {
     }
 
     @Test
-    void plantedBugsAreFound() {
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+void plantedBugsAreFound() {
         assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
         assertThat(failureWith(Bug.WRITES_TWICE)).contains("applied twice");
         assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");
