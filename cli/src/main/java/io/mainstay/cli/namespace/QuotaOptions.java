@@ -17,7 +17,7 @@ final class QuotaOptions {
             names = "--quota",
             paramLabel = "KIND=LIMIT",
             description =
-                    "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes or documents; may be repeated. The limit 'none' removes a quota.")
+                    "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents or redis-bytes; may be repeated. The limit 'none' removes a quota.")
     private Map<String, String> quotas = new LinkedHashMap<>();
 
     boolean isEmpty() {

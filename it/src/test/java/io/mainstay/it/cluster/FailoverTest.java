@@ -35,7 +35,8 @@ class FailoverTest {
                 NacosWorkload nacos =
                         new NacosWorkload(
                                 cluster.nodes(), Collections.nCopies(4, NacosClientVersion.V3));
-                RedisWorkload redis = new RedisWorkload(cluster.nodes(), 1); CheckedQueue queue =
+                RedisWorkload redis = new RedisWorkload(cluster.nodes(), 1);
+                CheckedQueue queue =
                         new CheckedQueue(
                                 "orders",
                                 cluster.nodes().get(0).amqpPort(),
@@ -52,7 +53,8 @@ class FailoverTest {
                         "a registration at each node",
                         Workload.DEADLINE,
                         () -> registry.registered().size() >= nodes.size());
-                redis.awaitProgress(); NodeProcess leader = cluster.leader(queue.name);
+                redis.awaitProgress();
+                NodeProcess leader = cluster.leader(queue.name);
                 NodeProcess other = nodes.get((nodes.indexOf(leader) + 1) % nodes.size());
                 queue.moveAwayFrom(leader.amqpPort(), other.amqpPort());
 
@@ -63,7 +65,9 @@ class FailoverTest {
                         "confirms from the queue's next leader",
                         Workload.DEADLINE,
                         () -> queue.confirmed.get() > confirmed + MESSAGES_PER_SECOND);
-                redis.awaitProgress(); redis.close(); queue.stopAndDrain();
+                redis.awaitProgress();
+                redis.close();
+                queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
                 try (HeartbeatingClient late =
                         new HeartbeatingClient("LATE", "late", 60, nodes, nodes.indexOf(leader))) {
@@ -77,7 +81,8 @@ class FailoverTest {
 
                 nacos.awaitListeners();
                 leader.restart();
-                cluster.awaitHealth(); redis.stopAndVerify();
+                cluster.awaitHealth();
+                redis.stopAndVerify();
                 RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());
                 assertThat(registry.violations()).isEmpty();
             }

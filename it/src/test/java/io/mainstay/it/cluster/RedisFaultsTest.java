@@ -1,15 +1,18 @@
 package io.mainstay.it.cluster;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.util.List;
-import java.nio.file.Path;
 import io.mainstay.testkit.network.ProxiedNetwork;
-import java.util.Random;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.mainstay.testkit.network.TestNetwork;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
 /// Checks the history of Redis clients on three nodes under kills, pauses and partitions.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RedisFaultsTest {

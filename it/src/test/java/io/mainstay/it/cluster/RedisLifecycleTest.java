@@ -1,14 +1,19 @@
 package io.mainstay.it.cluster;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.util.Map;
-import io.mainstay.testkit.NodeProcess;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.mainstay.it.cluster.RedisProbe.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.it.CliRunner;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.Map;
+
 /// Redis keys outlive the node that first stored them, a restore and a recovery.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RedisLifecycleTest {
@@ -16,7 +21,8 @@ class RedisLifecycleTest {
 
     @Test
     void keysFollowTheCluster() throws Exception {
-        try (TestCluster<NodeProcess> cluster = TestCluster.processes(directory, 1, "journal.segment-bytes=16MiB")) {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.processes(directory, 1, "journal.segment-bytes=16MiB")) {
             assertThat(call(cluster.node(1), "INCR n")).isEqualTo(1L);
             run("backup", path("alone.backup"), "--server", cluster.node(1).httpUrl());
             cluster.growTo(4);
@@ -38,12 +44,22 @@ class RedisLifecycleTest {
 
     @Test
     void recoveryTakesTheKeysFromAnySurvivor() throws Exception {
-        try (TestCluster<NodeProcess> cluster = TestCluster.processes(directory, 3, "journal.segment-bytes=16MiB")) {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.processes(directory, 3, "journal.segment-bytes=16MiB")) {
             cluster.awaitBalanced();
             cluster.stop(3);
             assertThat(call(cluster.node(2), "INCR n")).isEqualTo(1L);
         }
-        run("cluster", "recover", "--data", path("merged/data"), "--from", path("n3/data"), "--from", path("n2/data"), "--yes");
+        run(
+                "cluster",
+                "recover",
+                "--data",
+                path("merged/data"),
+                "--from",
+                path("n3/data"),
+                "--from",
+                path("n2/data"),
+                "--yes");
         assertCountsOn("merged", 2);
         run("cluster", "recover", "--data", path("n3/data"), "--yes");
         assertCountsOn("n3", 1);

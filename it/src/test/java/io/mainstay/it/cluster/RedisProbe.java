@@ -1,15 +1,18 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.keyspace.api.Bytes;
-import java.util.Collections;
-import java.util.List;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.keyspace.service.CheckedClients;
+import io.mainstay.testkit.NodeProcess;
+
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
+
+import java.util.Collections;
+import java.util.List;
+
 /// A Jedis connection that never repeats a command, with the replies that [CheckedClients] expects.
 /// It stays broken after a failure, because a new connection would lack its watches.
 final class RedisProbe implements AutoCloseable {
@@ -45,10 +48,17 @@ final class RedisProbe implements AutoCloseable {
         try {
             if (!isBroken) {
                 if (connection == null) {
-                    connection = new Connection(address, DefaultJedisClientConfig.builder().timeoutMillis(TIMEOUT_MS).build());
+                    connection =
+                            new Connection(
+                                    address,
+                                    DefaultJedisClientConfig.builder()
+                                            .timeoutMillis(TIMEOUT_MS)
+                                            .build());
                 }
                 for (List<String> command : commands) {
-                    connection.sendCommand(() -> Bytes.latin1(command.getFirst()), command.stream().skip(1).toArray(String[]::new));
+                    connection.sendCommand(
+                            () -> Bytes.latin1(command.getFirst()),
+                            command.stream().skip(1).toArray(String[]::new));
                 }
                 return connection.getMany(commands.size()).stream().map(RedisProbe::plain).toList();
             }

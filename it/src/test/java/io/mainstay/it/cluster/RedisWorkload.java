@@ -1,25 +1,28 @@
 package io.mainstay.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.keyspace.service.CheckedClients;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import io.mainstay.keyspace.service.CheckedClients;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import io.mainstay.testkit.Conditions;
-import java.util.function.Consumer;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.List;
-import java.util.Map;
-import io.mainstay.testkit.NodeProcess;
-import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
 /// Runs [CheckedClients] on some connections to each node.
 final class RedisWorkload implements AutoCloseable {
-    
+
     private static final int PROGRESS = 10;
 
     private final List<String> violations = new CopyOnWriteArrayList<>();
@@ -31,7 +34,8 @@ final class RedisWorkload implements AutoCloseable {
 
     private record Request(List<List<String>> commands, Consumer<List<Object>> done) {}
 
-    RedisWorkload(List<NodeProcess> nodes, int clientsPerNode) { this.nodes = nodes;
+    RedisWorkload(List<NodeProcess> nodes, int clientsPerNode) {
+        this.nodes = nodes;
         for (NodeProcess node : nodes) {
             for (int i = 0; i < clientsPerNode; i++) {
                 runs.add(CompletableFuture.runAsync(() -> run(node), threads));
@@ -45,7 +49,8 @@ final class RedisWorkload implements AutoCloseable {
             try (RedisProbe probe = new RedisProbe(RedisProbe.addressOf(node))) {
                 while (!isStopped && !probe.isBroken()) {
                     step(probe, random);
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(probe.isBroken() ? 200 : 5));
+                    LockSupport.parkNanos(
+                            TimeUnit.MILLISECONDS.toNanos(probe.isBroken() ? 200 : 5));
                 }
             }
         }
@@ -66,7 +71,12 @@ final class RedisWorkload implements AutoCloseable {
     void awaitProgress() {
         Map<String, Integer> before = clients.counts();
         for (String kind : List.of("appends", "reads", "sales", "locks", "jobs")) {
-            Conditions.await("more " + kind, Workload.DEADLINE, () -> clients.counts().getOrDefault(kind, 0) >= before.getOrDefault(kind, 0) + PROGRESS);
+            Conditions.await(
+                    "more " + kind,
+                    Workload.DEADLINE,
+                    () ->
+                            clients.counts().getOrDefault(kind, 0)
+                                    >= before.getOrDefault(kind, 0) + PROGRESS);
         }
         assertThat(violations).isEmpty();
     }
@@ -76,7 +86,14 @@ final class RedisWorkload implements AutoCloseable {
         close();
         runs.forEach(CompletableFuture::join);
         for (NodeProcess node : nodes) {
-            clients.verify(Conditions.awaitValue("the final list", Workload.DEADLINE, () -> RedisProbe.call(node, "LRANGE b 0 -1") instanceof List<?> list ? list : null));
+            clients.verify(
+                    Conditions.awaitValue(
+                            "the final list",
+                            Workload.DEADLINE,
+                            () ->
+                                    RedisProbe.call(node, "LRANGE b 0 -1") instanceof List<?> list
+                                            ? list
+                                            : null));
             assertThat(node.process().log()).doesNotContain("differs from the others");
         }
         assertThat(violations).isEmpty();

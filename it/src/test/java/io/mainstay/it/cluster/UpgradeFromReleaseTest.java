@@ -37,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Rolls three nodes from the last release to this commit, with load on AMQP, Kafka, ZooKeeper, the
 /// registry and sagas. One node is rolled back on the way. The load continues after `finalize`.
@@ -215,7 +216,26 @@ class UpgradeFromReleaseTest {
         }
     }
 
-    private TestCluster<NodeProcess> startReleased(int nodes) throws Exception {
+    @Test
+    void redisKeysAreAcceptedAfterFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(3, "redis.enabled=true")) {
+            awaitThreeDataNodes(cluster);
+            upgrade(cluster, 1);
+            assertThat(RedisProbe.call(cluster.node(1), "INCR n")).asString().contains("finalize");
+            upgrade(cluster, 2);
+            upgrade(cluster, 3);
+            Conditions.await(
+                    "finalize",
+                    Workload.DEADLINE,
+                    () -> cluster.tryCli("finalize").exitCode() == 0);
+            for (int node = 1; node <= 3; node++) {
+                assertThat(RedisProbe.call(cluster.node(node), "INCR n")).isEqualTo((long) node);
+            }
+            assertThat(cluster.voters("keyspace")).containsExactly(1, 2, 3);
+        }
+    }
+
+    private TestCluster<NodeProcess> startReleased(int nodes, String... more) throws Exception {
         return new TestCluster<>(
                 directory,
                 nodes,
@@ -226,7 +246,8 @@ class UpgradeFromReleaseTest {
                                 releasedClasspath,
                                 home,
                                 settings),
-                "journal.segment-bytes=16MiB");
+                Stream.concat(Stream.of("journal.segment-bytes=16MiB"), Stream.of(more))
+                        .toArray(String[]::new));
     }
 
     @Test

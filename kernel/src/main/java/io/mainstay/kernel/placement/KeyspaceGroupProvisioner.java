@@ -52,6 +52,11 @@ public final class KeyspaceGroupProvisioner {
         if (exists() || isRequesting.getAndSet(true)) {
             return;
         }
+        // A node that lags could name voters that have left the cluster.
+        groups.meta().awaitReadable(this::writeSeed, _ -> isRequesting.set(false));
+    }
+
+    private void writeSeed() {
         Map<Integer, String> voters = new TreeMap<>();
         for (int node : groups.meta().status().voters()) {
             String directory =

@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceSession;
+import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.service.PlainCommands;
 
@@ -39,14 +40,18 @@ final class KeyspaceClient implements KeyspaceSession.Listener, AutoCloseable {
     CompletableFuture<List<Object>> send(String... commands) {
         CompletableFuture<List<Object>> all = new CompletableFuture<>();
         List<Object> replies = new ArrayList<>();
+        Consumer<Reply> onReply =
+                reply -> {
+                    replies.add(PlainCommands.valueOf(reply));
+                    if (replies.size() == commands.length) {
+                        all.complete(replies);
+                    }
+                };
         loop.execute(
                 () -> {
                     for (String command : commands) {
-                        session.execute(
-                                PlainCommands.arguments(command.split(" ")),
-                                reply -> replies.add(PlainCommands.valueOf(reply)));
+                        session.execute(PlainCommands.arguments(command.split(" ")), onReply);
                     }
-                    session.inOrder(() -> all.complete(replies));
                 });
         return all.orTimeout(1, TimeUnit.MINUTES);
     }

@@ -78,7 +78,6 @@ class KeyspaceClusterTest {
     }
 
     @Test
-    
     void divergedFollowerAndLeaderAreRepaired() throws Exception {
         try (InProcessCluster cluster = new InProcessCluster(directory, Map.of())) {
             startThree(cluster, one -> call(one, "SET k right"));

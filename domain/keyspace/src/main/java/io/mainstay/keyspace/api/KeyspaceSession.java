@@ -2,7 +2,6 @@ package io.mainstay.keyspace.api;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -42,10 +41,7 @@ public interface KeyspaceSession {
     /// Replies with an error in order, and makes an open transaction fail.
     void reject(Reply error, Consumer<Reply> done);
 
-    /// Runs a step after all earlier replies and before any later command starts.
-    void inOrder(Runnable step);
-
-    /// Like [#inOrder], once this node has applied every acknowledged write.
+    /// Runs a step in order, once this node has applied every acknowledged write.
     void whenCurrent(Runnable step, Consumer<Reply> failed);
 
     /// Returns `notify-keyspace-events` of the namespace. Call from [#whenCurrent].
@@ -60,10 +56,6 @@ public interface KeyspaceSession {
 
     void unsubscribe(SubscriptionKind kind, byte[] name);
 
-    List<byte[]> subscriptions(SubscriptionKind kind);
-
-    int subscriptionCount(SubscriptionKind kind);
-
     /// Rejects writes, also in scripts and transactions.
     void setReadOnly(boolean isReadOnly);
 
@@ -75,9 +67,6 @@ public interface KeyspaceSession {
     boolean isInTransaction();
 
     boolean isBlocked();
-
-    /// Whether every callback has run.
-    boolean isIdle();
 
     /// Ends a blocking command, and returns whether there was one.
     ///

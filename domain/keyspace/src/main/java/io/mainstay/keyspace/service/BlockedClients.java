@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /// This node's clients that wait in a blocking command. Thread-safe.
@@ -73,10 +74,13 @@ final class BlockedClients {
     private final Clock clock;
     private final long startNanos;
     private final Map<Key, Set<Waiter>> byKey = new TreeMap<>();
-    private final TreeSet<Waiter> byDeadline =
-            new TreeSet<>(
+
+    /// Not under the lock: the timer thread serves other domains too, and must not wait for a trial.
+    private final ConcurrentSkipListSet<Waiter> byDeadline =
+            new ConcurrentSkipListSet<>(
                     Comparator.<Waiter>comparingLong(waiter -> waiter.deadline)
                             .thenComparingLong(waiter -> waiter.number));
+
     private long lastNumber;
 
     BlockedClients(Clock clock) {
@@ -84,7 +88,7 @@ final class BlockedClients {
         this.startNanos = clock.nanoTime();
     }
 
-    synchronized int size() {
+    int size() {
         return byDeadline.size();
     }
 
@@ -163,11 +167,11 @@ final class BlockedClients {
         long steps = 0;
         for (Waiter waiter : candidates) {
             Execution trial = replica.preview(remaining, waiter.database, false, view.timeMs());
-            if (!trial.isReady(waiter.condition)) {
-                continue;
-            }
             // Beyond one budget for all trials, a needless retry is cheaper.
             if (steps < Budget.MAX_STEPS) {
+                if (!trial.isReady(waiter.condition)) {
+                    continue;
+                }
                 trial.execute(waiter.condition.retry());
                 remaining = trial.keyspace();
                 steps += Budget.MAX_STEPS - trial.budget().remaining();
@@ -179,16 +183,22 @@ final class BlockedClients {
         }
     }
 
-    synchronized void expire() {
-        while (!byDeadline.isEmpty()
-                && byDeadline.first().deadline <= clock.nanoTime() - startNanos) {
-            byDeadline.removeFirst().end(null);
-        }
+    void expire() {
+        endUntil(clock.nanoTime() - startNanos, null);
     }
 
-    synchronized void failAll(Reply error) {
-        while (!byDeadline.isEmpty()) {
-            byDeadline.removeFirst().end(error);
+    void failAll(Reply error) {
+        endUntil(Long.MAX_VALUE, error);
+    }
+
+    private void endUntil(long deadline, @Nullable Reply error) {
+        for (Waiter waiter : byDeadline) {
+            if (waiter.deadline > deadline) {
+                return;
+            }
+            if (byDeadline.remove(waiter)) {
+                waiter.end(error);
+            }
         }
     }
 }

@@ -52,7 +52,7 @@ final class ChannelSubscriber {
         this.listener = listener;
     }
 
-    Set<Bytes> names(SubscriptionKind kind) {
+    private Set<Bytes> names(SubscriptionKind kind) {
         return names.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
     }
 

@@ -286,7 +286,7 @@ final class ClientSession implements KeyspaceSession {
     @Override
     public void executeLocal(Supplier<Reply> command, Consumer<Reply> done) {
         if (!transaction.isOpen) {
-            inOrder(() -> done.accept(command.get()));
+            addStep(Kind.LOCAL, 0, _ -> OK, _ -> done.accept(command.get()));
         } else if (reserve(LOCAL_COMMAND_BYTES, done)) {
             transaction.addLocal(command);
             reply(QUEUED, done);
@@ -297,11 +297,6 @@ final class ClientSession implements KeyspaceSession {
     public void reject(Reply error, Consumer<Reply> done) {
         transaction.hasFailed |= transaction.isOpen;
         reply(error, done);
-    }
-
-    @Override
-    public void inOrder(Runnable step) {
-        addStep(Kind.LOCAL, 0, _ -> OK, _ -> step.run());
     }
 
     @Override
@@ -356,16 +351,6 @@ final class ClientSession implements KeyspaceSession {
     }
 
     @Override
-    public List<byte[]> subscriptions(SubscriptionKind kind) {
-        return subscriber.names(kind).stream().map(Bytes::array).toList();
-    }
-
-    @Override
-    public int subscriptionCount(SubscriptionKind kind) {
-        return subscriber.names(kind).size();
-    }
-
-    @Override
     public void setReadOnly(boolean isReadOnly) {
         this.isReadOnly = isReadOnly;
     }
@@ -388,11 +373,6 @@ final class ClientSession implements KeyspaceSession {
     @Override
     public boolean isBlocked() {
         return pipeline.isBlocked();
-    }
-
-    @Override
-    public boolean isIdle() {
-        return pipeline.isIdle();
     }
 
     @Override

@@ -10,6 +10,9 @@ final class ClusterErrors implements CommandBatcher.FailureReplyFactory<CommandO
     static final Reply NO_QUORUM =
             tryAgain(
                     "this node cannot reach a majority of the cluster; retry, or use another node");
+    static final Reply NOT_CURRENT =
+            tryAgain(
+                    "this node's replica of the keys is still being created or catching up; retry");
     static final Reply DIVERGED =
             tryAgain(
                     "this node's keys differ from the other replicas and are being repaired; use another node");

@@ -237,6 +237,9 @@ final class DigestVerifier {
         divergedAt = clock.nanoTime();
         nextFullCheckAt = divergedAt;
         // Falling behind also keeps the leader balancer from returning the leadership.
-group.skipLog(); if (isLeader()) { host.resign(); }
+        group.skipLog();
+        if (isLeader()) {
+            host.resign();
+        }
     }
 }

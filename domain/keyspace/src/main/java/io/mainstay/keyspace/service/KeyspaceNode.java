@@ -105,13 +105,18 @@ final class KeyspaceNode implements KeyspaceService {
             host.requestGroup();
         }
         blocked.expire();
+        long now = clock.nanoTime();
         if (present == null || present.group.hasLiveLeader()) {
-            leaderSeenAt = clock.nanoTime();
+            leaderSeenAt = now;
         }
-        if (isDiverged() || clock.nanoTime() - leaderSeenAt > KeyspaceReadBarrier.TIMEOUT_NANOS) {
+        if (isDiverged() || now - leaderSeenAt > KeyspaceReadBarrier.TIMEOUT_NANOS) {
             // These clients would wait in vain, while other nodes could serve them.
             blocked.failAll(isDiverged() ? ClusterErrors.DIVERGED : ClusterErrors.NO_QUORUM);
-            channels.dropSubscribers(_ -> true, "this node does not follow the keyspace's leader");
+            Runnable drop =
+                    () ->
+                            channels.dropSubscribers(
+                                    _ -> true, "this node does not follow the keyspace's leader");
+            replica().group.execute(drop, drop);
         }
     }
 
@@ -149,8 +154,12 @@ final class KeyspaceNode implements KeyspaceService {
             done.accept(ClusterErrors.DIVERGED);
         } else {
             host.requestGroup();
-            barrier.await(isCurrent -> done.accept(isCurrent ? Reply.OK : ClusterErrors.NO_QUORUM));
+            barrier.await(isCurrent -> done.accept(isCurrent ? Reply.OK : timeoutError()));
         }
+    }
+
+    private Reply timeoutError() {
+        return leader() < 0 ? ClusterErrors.NO_QUORUM : ClusterErrors.NOT_CURRENT;
     }
 
     private CompletableFuture<Reply> whenCurrent(Supplier<CompletableFuture<Reply>> action) {

@@ -88,7 +88,7 @@ final class SessionPipeline {
         return database;
     }
 
-    boolean isIdle() {
+    private boolean isIdle() {
         return waiting.isEmpty() && started.isEmpty();
     }
 

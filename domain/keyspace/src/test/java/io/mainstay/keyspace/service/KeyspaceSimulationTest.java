@@ -1,6 +1,5 @@
 package io.mainstay.keyspace.service;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
@@ -8,6 +7,7 @@ import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.keyspace.service.KeyspaceWorkload.Bug;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [KeyspaceWorkload] under every fault.
 class KeyspaceSimulationTest {
@@ -28,7 +28,7 @@ class KeyspaceSimulationTest {
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-void singleNodeKeepsWhatItAcknowledged() {
+    void singleNodeKeepsWhatItAcknowledged() {
         SimulationRunner.run(
                 "domain/keyspace KeyspaceSimulationTest#singleNodeKeepsWhatItAcknowledged",
                 1,
@@ -39,7 +39,7 @@ void singleNodeKeepsWhatItAcknowledged() {
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-void plantedBugsAreFound() {
+    void plantedBugsAreFound() {
         assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
         assertThat(failureWith(Bug.WRITES_TWICE)).contains("applied twice");
         assertThat(failureWith(Bug.IGNORES_WATCH)).contains("negative stock");

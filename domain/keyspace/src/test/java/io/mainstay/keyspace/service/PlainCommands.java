@@ -24,7 +24,13 @@ public final class PlainCommands {
             case Reply.Null _, Reply.NullArray _ -> null;
             case Reply.Array(List<Reply> items) ->
                     items.stream().map(PlainCommands::valueOf).toList();
-            default -> reply.toString();
+            case Reply.SetOf(List<Reply> items) -> valueOf(new Reply.Array(items));
+            case Reply.MapOf(List<Reply> items) -> valueOf(new Reply.Array(items));
+            case Reply.Real real -> real.text();
+            case Reply.Bool(boolean value) -> value ? 1L : 0L;
+            case Reply.BigNumber(String digits) -> digits;
+            case Reply.Verbatim(String _, String text) -> text;
+            case Reply.ReceiverCount _ -> 0L;
         };
     }
 }

@@ -1,0 +1,66 @@
+package io.mainstay.keyspace.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.keyspace.api.EvictionPolicy;
+import io.mainstay.keyspace.command.KeyspaceCommand;
+import io.mainstay.keyspace.service.PlainCommands;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The machine's bounds on memory.
+class KeyspaceMachineTest {
+    private static final long QUOTA_BYTES = 10_000;
+    private static final String LARGE = "v".repeat(20_000);
+
+    private final KeyspaceMachine machine = new KeyspaceMachine(30_000);
+    private long offset;
+
+    private Object call(String namespace, String... words) {
+        var command =
+                new KeyspaceCommand.Execute(
+                        namespace,
+                        0,
+                        false,
+                        false,
+                        QUOTA_BYTES,
+                        false,
+                        List.of(),
+                        List.of(KeyspaceCommand.Invocation.of(PlainCommands.arguments(words))));
+        return PlainCommands.valueOf(machine.apply(++offset, 1, command).reply().reply());
+    }
+
+    @Test
+    void quotaAffectsOnlyItsNamespace() {
+        machine.apply(
+                ++offset, 1, new KeyspaceCommand.SetPolicy("b", 0, EvictionPolicy.ALLKEYS_RANDOM));
+        call("a", "SET", "large", LARGE);
+        assertThat(call("b", "SET", "k", "v")).isEqualTo("OK");
+        assertThat(call("a", "SET", "k", "v")).asString().startsWith("-OOM");
+        assertThat(call("b", "GET", "k")).isEqualTo("v");
+
+        call("b", "SET", "large", LARGE);
+        assertThat(call("b", "SET", "k", "w")).isEqualTo("OK");
+        assertThat(call("b", "EXISTS", "large")).isEqualTo(0L);
+    }
+
+    @Test
+    void repliesAndMessagesOfOneCommitAreBounded() {
+        String script =
+                "local s = string.rep('v', 20000) redis.call('INCR', 'n') redis.call('PUBLISH', 'c', s) return s";
+        assertThat(call("a", "EVAL", script, "0")).isEqualTo(LARGE);
+        assertThat(call("a", "EVAL", script, "0")).isEqualTo(LARGE);
+        assertThat(call("a", "EVAL", script, "0")).asString().startsWith("-UNKNOWN");
+        assertThat(call("a", "GET", "n")).isEqualTo("3");
+
+        Set<String> overflowed = new HashSet<>();
+        machine.observe(effects -> overflowed.addAll(effects.overflowedNamespaces()));
+        machine.publish(offset);
+        assertThat(overflowed).containsExactly("a");
+        assertThat(call("a", "EVAL", script, "0")).isEqualTo(LARGE);
+    }
+}
