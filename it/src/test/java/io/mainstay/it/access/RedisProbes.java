@@ -17,6 +17,10 @@ record RedisProbes(SecuredNode node) {
                 probe("find the master", "SENTINEL MASTERS"),
                 probe("write a key", "SET probe a"),
                 probe("write in a transaction", "MULTI", "DEL probe", "EXEC"),
+                probe("read in a script", "EVAL 'return redis.call(ARGV[1], KEYS[1])' 1 probe get"),
+                probe(
+                        "write in a script",
+                        "EVAL 'return redis.call(ARGV[1], KEYS[1])' 1 probe del"),
                 probe("publish", "PUBLISH probe a"),
                 probe("turn on keyspace events", "CONFIG SET notify-keyspace-events Ex"),
                 probe("set an eviction policy", "CONFIG SET maxmemory-policy noeviction"),

@@ -7,6 +7,7 @@ import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.NodeJsProgram;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ValkeyServer;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -121,7 +122,7 @@ class RedisFrameworksTest {
     @Test
     void redisCliLoadsAndInspectsKeys() throws Exception {
         assumeTrue(
-                Files.exists(Path.of("/usr/bin/redis-cli")),
+                ValkeyServer.program("redis-cli").isPresent(),
                 "skipped: redis-cli is missing (package redis-tools)");
         Path commands =
                 Files.write(
@@ -138,6 +139,12 @@ class RedisFrameworksTest {
     }
 
     private ProcessBuilder cli(String arguments) {
-        return program(("/usr/bin/redis-cli -n 7 -p " + port() + " " + arguments).split(" "));
+        return program(
+                (ValkeyServer.program("redis-cli").orElseThrow()
+                                + " -n 7 -p "
+                                + port()
+                                + " "
+                                + arguments)
+                        .split(" "));
     }
 }

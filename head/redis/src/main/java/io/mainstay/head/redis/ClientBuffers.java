@@ -37,6 +37,7 @@ final class ClientBuffers {
     private final ReplyEncoder encoder;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private long countedBytes;
+    private long waitingBytes;
 
     ClientBuffers(Channel channel, Budget budget, RedisStats stats) {
         this.channel = channel;
@@ -59,6 +60,11 @@ final class ClientBuffers {
         byte[][] request = decoder.next(input, maxBytes);
         if (!input.isReadable()) {
             discardInput();
+        } else if (input.readerIndex() > Math.max(ALLOWANCE_BYTES, input.readableBytes())) {
+            // A steady pipeline may never empty the buffer.
+            ByteBuf rest = input.copy();
+            input.release();
+            input = rest;
         }
         return request;
     }
@@ -69,7 +75,12 @@ final class ClientBuffers {
     }
 
     long inputBytes() {
-        return input.readableBytes() + decoder.heldBytes();
+        return input.readableBytes() + decoder.heldBytes() + waitingBytes;
+    }
+
+    /// Counts the arguments of a server command that has no reply yet.
+    void setWaitingBytes(long bytes) {
+        waitingBytes = bytes;
     }
 
     /// Whether to keep reading while no request can start, in order to notice a disconnect.

@@ -5,6 +5,7 @@ import io.mainstay.common.Check;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.redis.CommandRouter.Route;
 import io.mainstay.head.redis.ServerCommand.Allowed;
+import io.mainstay.head.redis.wire.RequestDecoder;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
@@ -14,7 +15,6 @@ import io.mainstay.keyspace.api.Reply;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// of replies. Confined to the event loop.
 final class CommandDispatcher {
     private static final int MAX_QUEUED_COMMANDS = 32;
-    private static final int MAX_QUEUED_BYTES = 512;
+    private static final int MAX_QUEUED_BYTES = 1024;
     private static final long UNBLOCK_RETRY_MS = 10;
 
     /// Ends a blocking command without an effect. It is not sent, so the client repeats the command
@@ -110,6 +110,7 @@ final class CommandDispatcher {
             connection.session().execute(args, call);
         } else if (!connection.isInTransaction() || command.is(Allowed.DURING_TRANSACTION)) {
             waiting = new Waiting(call, command, args);
+            connection.buffers().setWaitingBytes(RequestDecoder.sizeOf(args));
         } else {
             queue(call, command, args);
         }
@@ -124,8 +125,7 @@ final class CommandDispatcher {
                     Replies.error(
                             "Command '" + command.name() + "' not allowed inside a transaction"));
         } else if (++queuedCommands > MAX_QUEUED_COMMANDS
-                || Arrays.stream(args).mapToLong(argument -> argument.length + 1).sum()
-                        > MAX_QUEUED_BYTES) {
+                || RequestDecoder.sizeOf(args) > MAX_QUEUED_BYTES) {
             call.reject(
                     Replies.error(
                             "a transaction may have %d server commands of %d bytes each"
@@ -235,7 +235,9 @@ final class CommandDispatcher {
         }
 
         void complete(@Nullable Reply reply) {
-            pendingCalls--;
+            if (--pendingCalls == 0) {
+                connection.buffers().setWaitingBytes(0);
+            }
             (isRejected ? route.rejections : route.calls).increment();
             if (blocking == this) {
                 blocking = null;

@@ -83,6 +83,13 @@ public final class RequestDecoder {
         return request;
     }
 
+    /// Returns the heap that a request occupies.
+    public static long sizeOf(byte[][] request) {
+        return Arrays.stream(request)
+                .mapToLong(argument -> argument.length + ARGUMENT_OVERHEAD_BYTES)
+                .sum();
+    }
+
     /// Returns the heap that the arguments of an incomplete request occupy.
     public long heldBytes() {
         return isSkipping ? 0 : requestBytes - Math.max(0, bulkBytes);
