@@ -52,11 +52,11 @@ spec:
     - {name: metrics, port: 15692, targetPort: metrics}
     - {name: nacos, port: 8848, targetPort: nacos}
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
+    - {name: redis, port: 6379, targetPort: redis}
+    - {name: redis-sentinel, port: 26379, targetPort: redis-sentinel}
     - {name: rocketmq, port: 9876, targetPort: rocketmq}
     - {name: rocketmq-broker, port: 10911, targetPort: rocketmq-broker}
     - {name: rocketmq-grpc, port: 8081, targetPort: rocketmq-grpc}
-    - {name: redis, port: 6379, targetPort: redis}
-    - {name: redis-sentinel, port: 26379, targetPort: redis-sentinel}
     - {name: seata, port: 8091, targetPort: seata}
     - {name: spring-config, port: 8888, targetPort: spring-config}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
@@ -140,11 +140,11 @@ spec:
             - {name: metrics, containerPort: 15692}
             - {name: nacos, containerPort: 8848}
             - {name: nacos-grpc, containerPort: 9848}
+            - {name: redis, containerPort: 6379}
+            - {name: redis-sentinel, containerPort: 26379}
             - {name: rocketmq, containerPort: 9876}
             - {name: rocketmq-broker, containerPort: 10911}
             - {name: rocketmq-grpc, containerPort: 8081}
-            - {name: redis, containerPort: 6379}
-            - {name: redis-sentinel, containerPort: 26379}
             - {name: seata, containerPort: 8091}
             - {name: spring-config, containerPort: 8888}
             - {name: zookeeper, containerPort: 2181}
