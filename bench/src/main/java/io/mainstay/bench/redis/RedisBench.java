@@ -96,10 +96,7 @@ public final class RedisBench implements Callable<Integer> {
                 compareCommands(load, List.of(node, valkey));
             }
             if (only.contains("memory") || only.contains("snapshots")) {
-                measureMemory(
-                        node,
-                        "live heap",
-                        () -> ProcessUsage.heapBytesAfterGc(java, node.process().pid()));
+                measureMemory(node, "live heap", () -> liveHeapBytes(node));
             }
             if (only.contains("memory")) {
                 measureMemory(
@@ -207,6 +204,20 @@ public final class RedisBench implements Callable<Integer> {
                 ProcessUsage.residentKiB(server.process().pid()) >> 10);
     }
 
+    /// Takes the lower of two readings, since a snapshot adds garbage right after a collection.
+    private long liveHeapBytes(ServerProcess node) throws IOException, InterruptedException {
+        long first = ProcessUsage.heapBytesAfterGc(java, node.process().pid());
+        while (isWritingSnapshot(node)) {
+            Thread.sleep(WINDOW);
+        }
+        return Math.min(first, ProcessUsage.heapBytesAfterGc(java, node.process().pid()));
+    }
+
+    private static boolean isWritingSnapshot(ServerProcess node) throws IOException {
+        return ProcessUsage.cpuSecondsByThread(node.process().pid()).keySet().stream()
+                .anyMatch(thread -> thread.name().contains("snap"));
+    }
+
     /// Times single writes while another client fills the log, which causes snapshots.
     private void measureSnapshots(RedisLoad load, ServerProcess node) throws IOException {
         Histogram during = new Histogram(3);
@@ -222,9 +233,7 @@ public final class RedisBench implements Callable<Integer> {
             int snapshots = 0;
             while (snapshots < rounds && System.nanoTime() < deadline) {
                 Histogram window = timeWrites(client);
-                boolean isWriting =
-                        ProcessUsage.cpuSecondsByThread(node.process().pid()).keySet().stream()
-                                .anyMatch(thread -> thread.name().contains("snap"));
+                boolean isWriting = isWritingSnapshot(node);
                 (isWriting || wasWriting ? during : between).add(window);
                 snapshots += wasWriting && !isWriting ? 1 : 0;
                 wasWriting = isWriting;
