@@ -13,6 +13,7 @@ import { Queue } from "./queue";
 import { Queues } from "./queues";
 import { Redis } from "./redis/keys";
 import { Registry } from "./registry";
+import { RocketMq } from "./rocketmq/page";
 import { Routes } from "./routes";
 import { Topics } from "./topics";
 import { Transactions } from "./transactions";
@@ -43,6 +44,7 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "queues", title: "Queues", section: "Messaging", needsUser: true, render: inVhost(Queues, Queue) },
   { name: "exchanges", title: "Exchanges", section: "Messaging", needsUser: true, render: inVhost(Exchanges, Exchange) },
   { name: "topics", title: "Topics", section: "Messaging", needsUser: true, render: (names) => <Topics names={names} /> },
+  { name: "rocketmq", title: "RocketMQ", section: "Messaging", needsUser: true, render: (names) => <RocketMq names={names} /> },
 
   { name: "transactions", title: "Transactions", section: "Workflows", render: ([gid = ""]) => <Transactions gid={gid} /> },
   { name: "jobs", title: "Jobs", section: "Workflows", needsUser: true, render: ([name = ""]) => <Jobs name={name} /> },

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { AccessKeys } from "./access-keys";
 import { link, linkBack } from "./hash-router";
 import { api, type Permission, type User as UserInfo } from "./api";
 import { Dialog } from "./dialog";
@@ -297,6 +298,7 @@ export function User({ name }: { name: string }) {
           </div>
         )}
       </section>
+      <AccessKeys user={name} epoch={changes} onResult={onResult} />
       <UserDialog user={user} openDialog={openDialog} without={without} onResult={onResult} close={close} />
     </>
   );

@@ -1212,6 +1212,206 @@ export interface ChangedAccessKey {
   revision: number;
 }
 /**
+ * The progress of a RocketMQ consumer group.
+ */
+export interface RocketMqGroup {
+  name: string;
+  members: number;
+  /**
+   * The unread messages, without retries; -1 if unknown.
+   */
+  lag: number;
+  /**
+   * The age of the oldest unread message; -1 if unknown.
+   */
+  lagMs: number;
+  /**
+   * The messages that wait for another attempt.
+   */
+  retries: number;
+  deadLetters: number;
+  /**
+   * The topics that its members subscribe to differently.
+   */
+  conflicts: string[];
+}
+/**
+ * A consumer group's position in one queue.
+ */
+export interface RocketMqQueue {
+  topic: string;
+  queue: number;
+  offset: number;
+  /**
+   * -1 if unknown, as are the lags then.
+   */
+  end: number;
+  lag: number;
+  lagMs: number;
+}
+/**
+ * A connected RocketMQ consumer.
+ */
+export interface RocketMqConsumer {
+  clientId: string;
+  address: string;
+  /**
+   * `push`, `pull` or `pop`.
+   */
+  kind: string;
+  broadcast: boolean;
+  /**
+   * The filter expression of each topic.
+   */
+  subscriptions: {
+    [k: string]: string;
+  };
+}
+/**
+ * A RocketMQ consumer group with its queues and members.
+ */
+export interface RocketMqGroupDetails {
+  summary: RocketMqGroup;
+  consumeEnabled: boolean;
+  queues: RocketMqQueue[];
+  consumers: RocketMqConsumer[];
+}
+/**
+ * A topic by its RocketMQ name, with the numbers of messages that consumers cannot see yet.
+ */
+export interface RocketMqTopic {
+  name: string;
+  queues: number;
+  delayed: number;
+  /**
+   * The half messages whose producers are still asked for a decision.
+   */
+  half: number;
+  /**
+   * The half messages that have had their last check.
+   */
+  unresolved: number;
+}
+/**
+ * A RocketMQ message.
+ */
+export interface RocketMqMessage {
+  /**
+   * The last 16 digits of its offset message id.
+   */
+  id: string;
+  /**
+   * The id that the producer chose, which its retries and dead letters keep.
+   */
+  messageId: string;
+  topic: string;
+  queue: number;
+  offset: number;
+  storedMs: number;
+  bornHost: string;
+  retries: number;
+  properties: {
+    [k: string]: string;
+  };
+  /**
+   * The first 4 KiB.
+   */
+  body: string;
+  /**
+   * `text` or `base64`.
+   */
+  encoding: string;
+  /**
+   * The size of the whole body.
+   */
+  bytes: number;
+  /**
+   * `stored`, `delayed`, `half`, `unresolved` or `committed`.
+   */
+  state: string;
+  /**
+   * The Unix time of a pending message's delivery or next check.
+   */
+  dueMs?: number;
+  /**
+   * How often producers were asked about a half message.
+   */
+  checks?: number;
+}
+/**
+ * A page of RocketMQ messages.
+ */
+export interface RocketMqMessages {
+  items: RocketMqMessage[];
+  /**
+   * The `cursor` of the next page; absent on the last.
+   */
+  next?: string;
+}
+/**
+ * The RocketMQ messages with a key or an id, newest first.
+ */
+export interface RocketMqMatches {
+  items: RocketMqMessage[];
+  /**
+   * Present if a limit stopped the search: messages up to this Unix time may be missing.
+   */
+  searchedToMs?: number;
+}
+/**
+ * An event in the life of a message.
+ */
+export interface RocketMqTraceEvent {
+  timeMs: number;
+  event: string;
+  /**
+   * The producer group or consumer group; may be empty.
+   */
+  group: string;
+  /**
+   * The client's address; may be empty.
+   */
+  client: string;
+  detail: string;
+}
+/**
+ * The history of one RocketMQ message.
+ */
+export interface RocketMqTrace {
+  events: RocketMqTraceEvent[];
+  /**
+   * For each consumer group of the topic, `unread` or `passed`: whether its committed offset is beyond the message.
+   */
+  groups: {
+    [k: string]: string;
+  };
+  /**
+   * False if a search limit or a permission may hide events.
+   */
+  complete: boolean;
+}
+/**
+ * The result of resending or deleting dead letters.
+ */
+export interface RocketMqDrained {
+  messages: number;
+  /**
+   * The dead letters that were there at the start, and still are.
+   */
+  remaining: number;
+}
+/**
+ * The result of importing RocketMQ's metadata.
+ */
+export interface RocketMqImport {
+  topics: number;
+  groups: number;
+  /**
+   * Each topic or group that was not imported, with the reason.
+   */
+  rejected: string[];
+}
+/**
  * A token that was just created. It cannot be read again.
  */
 export interface CreatedToken {

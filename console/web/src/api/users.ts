@@ -13,6 +13,11 @@ export const usersApi = {
   deleteUser: (user: string) => call<unknown>("DELETE", "users/" + name(user)),
   changePassword: (user: string, password: string, current: string) =>
     call<unknown>("PUT", `users/${name(user)}/password`, { password, current }),
+  accessKeys: (user: string) => items<schema.AccessKey>("access-keys?user=" + name(user)),
+  /** @param secret empty to generate one */
+  addAccessKey: (user: string, id: string, secret: string) =>
+    call<schema.ChangedAccessKey>("PUT", "access-keys/" + name(id), { user, ...(secret !== "" && { secret }) }, CREATE_ONLY),
+  deleteAccessKey: (id: string) => call<unknown>("DELETE", "access-keys/" + name(id)),
   addToken: (user: string, label: string) => call<schema.CreatedToken>("PUT", `users/${name(user)}/tokens/${name(label)}`),
   deleteToken: (user: string, label: string) => call<unknown>("DELETE", `users/${name(user)}/tokens/${name(label)}`),
 };

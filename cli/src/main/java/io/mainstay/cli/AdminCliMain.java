@@ -12,6 +12,7 @@ import io.mainstay.cli.namespace.NamespaceCli;
 import io.mainstay.cli.namespace.TeamCli;
 import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.registry.RegistryCli;
+import io.mainstay.cli.rocketmq.RocketMqCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
 import io.mainstay.cli.user.UserCli;
@@ -52,6 +53,7 @@ public final class AdminCliMain {
                         .add("redis", RedisCli::new)
                         .add("transaction", TransactionCli::new)
                         .add("job", JobCli::new)
+                        .add("rocketmq", RocketMqCli::new)
                         .add("backup", BackupCommand::new)
                         .add("complete-names", CompleteNamesCommand::new)
                         .add("cluster", ClusterCli::new)

@@ -13,7 +13,7 @@ public enum CommandSubject {
     QUEUES(
             "Queues",
             "queue exchange binding vhost policy connection definitions publish peek consume tail"),
-    TOPICS("Topics", "topic group"),
+    TOPICS("Topics", "topic group rocketmq"),
     TRANSACTIONS("Transactions and jobs", "transaction job"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
     REDIS("Redis", "redis"),

@@ -19,6 +19,7 @@ import io.mainstay.cli.namespace.NamespaceCli;
 import io.mainstay.cli.namespace.TeamCli;
 import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.registry.RegistryCli;
+import io.mainstay.cli.rocketmq.RocketMqCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
 import io.mainstay.cli.user.UserCli;
@@ -118,6 +119,7 @@ public final class Main implements Runnable {
                         .add("route", RouteCli::new)
                         .add("document", DocumentCli::new)
                         .add("redis", RedisCli::new)
+                        .add("rocketmq", RocketMqCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)

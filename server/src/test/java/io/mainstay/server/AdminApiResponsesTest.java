@@ -46,6 +46,9 @@ class AdminApiResponsesTest {
             Set.of(
                     "/transactions",
                     "/coordination/znodes",
+                    "/rocketmq/groups/{group}/dead-letters",
+                    "/rocketmq/topics/{topic}/pending",
+                    "/rocketmq/topics/{topic}/messages",
                     "/messaging/queues/{queue}/messages",
                     "/messaging/topics/{topic}/partitions/{partition}/records");
 
@@ -55,6 +58,7 @@ class AdminApiResponsesTest {
                     "/registry/subscribers",
                     "/documents/{group}/{document}/clients",
                     "/transaction-differences",
+                    "/rocketmq/groups",
                     "/traffic/connections",
                     "/messaging/connections",
                     "/messaging/channels",
@@ -95,6 +99,7 @@ class AdminApiResponsesTest {
     private static void populate(String name) throws Exception {
         String instance = "{'host':'127.0.0.1','port':1}";
         change("PUT", "/users/" + name, "{'role':'VIEWER'}");
+        change("PUT", "/access-keys/" + name, "{'user':'a1'}");
         change("PUT", "/namespaces/" + name, "{}");
         change("PUT", "/registry/instances/a1/" + name, instance);
         change("PUT", "/registry/instances/" + name + "/a1", instance);

@@ -48,6 +48,7 @@ class CommandConventionsTest {
                     Map.entry("user", ALL),
                     Map.entry("user limit", ALL),
                     Map.entry("user token", ALL),
+                    Map.entry("user key", ALL),
                     Map.entry("vhost", ALL),
                     Map.entry("vhost limit", ALL),
                     Map.entry("znode", ALL));

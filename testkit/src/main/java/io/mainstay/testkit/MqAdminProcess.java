@@ -12,28 +12,19 @@ import java.util.List;
 public final class MqAdminProcess implements AutoCloseable {
 
     private final Process process;
-    private final Path directory;
     private final String nameServerAddress;
 
     /// @param target the build directory of `it/fixtures/rocketmq-peer`
     public MqAdminProcess(Path target, Path directory, String nameServerAddress)
             throws IOException {
-        this.directory = directory;
         this.nameServerAddress = nameServerAddress;
-        Files.createDirectories(directory.resolve("conf"));
+        Files.createDirectories(directory);
         List<String> command = new ArrayList<>(List.of(JavaProcess.sameJava().toString()));
         command.addAll(JavaProcess.quickStartFlags("256m"));
         command.addAll(RocketMqServerProcess.flags(directory, nameServerAddress));
         command.addAll(
                 List.of("-cp", JavaProcess.classpathOf(target), "io.mainstay.peer.MqAdminShell"));
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    }
-
-    /// Signs the following commands.
-    public void useAccessKey(String accessKey, String secret) throws IOException {
-        Files.write(
-                directory.resolve("conf/tools.yml"),
-                List.of("accessKey: '" + accessKey + "'", "secretKey: '" + secret + "'"));
     }
 
     /// Runs a command and returns its output, which includes any stack trace.

@@ -102,6 +102,7 @@ public record RpcMethod<Q, A>(
         public static final int TOPIC_FETCH_COMMITTED = 179;
 
         public static final int TOPIC_SWAP_OFFSET = 180;
+        public static final int ROCKETMQ_TRUNCATE = 183;
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 

@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.service;
 
 import io.mainstay.common.AdvertisedAddress;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -13,6 +14,8 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.rocketmq.admin.BrokerAdmin;
+import io.mainstay.rocketmq.admin.SubscriptionConflicts;
 import io.mainstay.rocketmq.api.NodeEndpoints;
 import io.mainstay.rocketmq.broker.Broker;
 import io.mainstay.rocketmq.broker.BrokerSettings;
@@ -70,6 +73,14 @@ public final class RocketMqDomain implements Domain {
                         context.settings(),
                         () -> context.placement().placement().level() >= FormatLevel.V0_3);
         context.services().register(Broker.class, broker);
+        context.services()
+                .register(
+                        BrokerAdmin.class,
+                        new BrokerAdmin(broker, context.services(), context.platform()));
+        SubscriptionConflicts.addCheck(
+                context.services().get(HealthChecks.class),
+                broker.clients(),
+                context.platform().clock());
         TopicNamespaces namespaces = context.services().get(TopicNamespaces.class);
         var consumers =
                 new PopConsumers(

@@ -9,6 +9,7 @@ import io.mainstay.head.http.messaging.MessagingRoutes;
 import io.mainstay.head.http.node.NodeRoutes;
 import io.mainstay.head.http.redis.RedisRoutes;
 import io.mainstay.head.http.registry.RegistryRoutes;
+import io.mainstay.head.http.rocketmq.RocketMqRoutes;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.topics.TopicRoutes;
@@ -30,6 +31,7 @@ final class AdminModules {
                     RegistryRoutes::of,
                     MessagingRoutes::of,
                     TopicRoutes::of,
+                    RocketMqRoutes::of,
                     CoordinationRoutes::of,
                     RedisRoutes::of,
                     GatewayRoutes::of,

@@ -42,6 +42,8 @@ tags:
     description: Global transactions across services. Clients begin them on the `dtm` listener.
   - name: messaging
     description: Queues, exchanges, bindings, topics and their clients.
+  - name: rocketmq
+    description: Consumer groups and messages as RocketMQ clients see them. Topics have their RocketMQ names.
   - name: gateway
     description: Gateway routes.
   - name: coordination
@@ -735,6 +737,244 @@ paths:
         "200":
           description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/groups:
+    get:
+      tags: [rocketmq]
+      operationId: rocketMqGroups
+      summary: "Lists the consumer groups. Requires the VIEWER role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RocketMqGroup" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/groups/{group}:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [rocketmq]
+      operationId: rocketMqGroup
+      summary: "Shows a group's progress and members. Requires the VIEWER role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqGroupDetails" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/groups/{group}/dead-letters:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [rocketmq]
+      operationId: rocketMqDeadLetters
+      summary: "Lists a group's dead letters, oldest first. Requires the OPERATOR role."
+      parameters:
+        - { name: cursor, in: query, description: "The `next` of the previous page.", schema: { type: string } }
+        - { name: limit, in: query, description: "1 to 100; default 50.", schema: { type: integer } }
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqMessages" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [rocketmq]
+      operationId: resendRocketMqDeadLetters
+      summary: "Moves the oldest dead letters back to the group. After an error, some may have been resent and still be listed. Requires the OPERATOR role."
+      parameters:
+        - { name: limit, in: query, description: "1 to 1000; default 1000.", schema: { type: integer } }
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqDrained" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [rocketmq]
+      operationId: deleteRocketMqDeadLetters
+      summary: "Deletes all dead letters of a group. Requires the OPERATOR role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqDrained" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/groups/{group}/dead-letters/{id}:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: id, in: path, required: true, schema: { type: string } }
+    post:
+      tags: [rocketmq]
+      operationId: resendRocketMqDeadLetter
+      summary: "Sends the group a copy of one dead letter. Requires the OPERATOR role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/topics:
+    get:
+      tags: [rocketmq]
+      operationId: rocketMqTopics
+      summary: "Lists the topics with their pending messages. Requires the VIEWER role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RocketMqTopic" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/topics/{topic}/pending:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [rocketmq]
+      operationId: rocketMqPending
+      summary: "Lists delayed or half messages, queue by queue. A group's scheduled retries are the delayed messages of `%RETRY%group`. Requires the OPERATOR role."
+      parameters:
+        - { name: half, in: query, description: "Selects the half messages.", schema: { type: boolean } }
+        - { name: cursor, in: query, description: "The `next` of the previous page.", schema: { type: string } }
+        - { name: limit, in: query, description: "1 to 100; default 50.", schema: { type: integer } }
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqMessages" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/topics/{topic}/pending/{id}/{action}:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: id, in: path, required: true, schema: { type: string } }
+      - { name: action, in: path, required: true, schema: { type: string } }
+    post:
+      tags: [rocketmq]
+      operationId: resolveRocketMqPending
+      summary: "Applies `commit`, `rollback` or `check` to a half message, or `deliver` or `cancel` to a delayed one. Requires the OPERATOR role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/topics/{topic}/messages:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [rocketmq]
+      operationId: findRocketMqMessages
+      summary: "Finds up to 64 messages. Requires the OPERATOR role."
+      parameters:
+        - { name: key, in: query, description: "A key, a message id or an offset message id.", schema: { type: string } }
+        - { name: untilMs, in: query, description: "Searches backward from this Unix time.", schema: { type: integer } }
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqMatches" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/topics/{topic}/messages/{id}/trace:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: id, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [rocketmq]
+      operationId: traceRocketMqMessage
+      summary: "Traces the message with this message id or offset message id. Requires the OPERATOR role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqTrace" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/rocketmq/metadata:
+    post:
+      tags: [rocketmq]
+      operationId: importRocketMqMetadata
+      summary: "Creates or updates the topics and groups in a file of `mqadmin exportMetadata`. Requires the OPERATOR role."
+      parameters:
+        - $ref: "#/components/parameters/Namespace"
+      requestBody:
+        content: { application/json: { schema: { type: object } } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RocketMqImport" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -4717,6 +4957,125 @@ components:
         user: { type: string }
         secret: { type: string, description: "Present only if the node generated it. It cannot be read again." }
         revision: { type: integer }
+    RocketMqGroup:
+      description: "The progress of a RocketMQ consumer group."
+      type: object
+      required: [name, members, lag, lagMs, retries, deadLetters, conflicts]
+      properties:
+        name: { type: string }
+        members: { type: integer }
+        lag: { type: integer, description: "The unread messages, without retries; -1 if unknown." }
+        lagMs: { type: integer, description: "The age of the oldest unread message; -1 if unknown." }
+        retries: { type: integer, description: "The messages that wait for another attempt." }
+        deadLetters: { type: integer }
+        conflicts: { type: array, items: { type: string }, description: "The topics that its members subscribe to differently." }
+    RocketMqQueue:
+      description: "A consumer group's position in one queue."
+      type: object
+      required: [topic, queue, offset, end, lag, lagMs]
+      properties:
+        topic: { type: string }
+        queue: { type: integer }
+        offset: { type: integer }
+        end: { type: integer, description: "-1 if unknown, as are the lags then." }
+        lag: { type: integer }
+        lagMs: { type: integer }
+    RocketMqConsumer:
+      description: "A connected RocketMQ consumer."
+      type: object
+      required: [clientId, address, kind, broadcast, subscriptions]
+      properties:
+        clientId: { type: string }
+        address: { type: string }
+        kind: { type: string, description: "`push`, `pull` or `pop`." }
+        broadcast: { type: boolean }
+        subscriptions: { type: object, additionalProperties: { type: string }, description: "The filter expression of each topic." }
+    RocketMqGroupDetails:
+      description: "A RocketMQ consumer group with its queues and members."
+      type: object
+      required: [summary, consumeEnabled, queues, consumers]
+      properties:
+        summary: { $ref: "#/components/schemas/RocketMqGroup" }
+        consumeEnabled: { type: boolean }
+        queues: { type: array, items: { $ref: "#/components/schemas/RocketMqQueue" } }
+        consumers: { type: array, items: { $ref: "#/components/schemas/RocketMqConsumer" } }
+    RocketMqTopic:
+      description: "A topic by its RocketMQ name, with the numbers of messages that consumers cannot see yet."
+      type: object
+      required: [name, queues, delayed, half, unresolved]
+      properties:
+        name: { type: string }
+        queues: { type: integer }
+        delayed: { type: integer }
+        half: { type: integer, description: "The half messages whose producers are still asked for a decision." }
+        unresolved: { type: integer, description: "The half messages that have had their last check." }
+    RocketMqMessage:
+      description: "A RocketMQ message."
+      type: object
+      required: [id, messageId, topic, queue, offset, storedMs, bornHost, retries, properties, body, encoding, bytes, state]
+      properties:
+        id: { type: string, description: "The last 16 digits of its offset message id." }
+        messageId: { type: string, description: "The id that the producer chose, which its retries and dead letters keep." }
+        topic: { type: string }
+        queue: { type: integer }
+        offset: { type: integer }
+        storedMs: { type: integer }
+        bornHost: { type: string }
+        retries: { type: integer }
+        properties: { type: object, additionalProperties: { type: string } }
+        body: { type: string, description: "The first 4 KiB." }
+        encoding: { type: string, description: "`text` or `base64`." }
+        bytes: { type: integer, description: "The size of the whole body." }
+        state: { type: string, description: "`stored`, `delayed`, `half`, `unresolved` or `committed`." }
+        dueMs: { type: integer, description: "The Unix time of a pending message's delivery or next check." }
+        checks: { type: integer, description: "How often producers were asked about a half message." }
+    RocketMqMessages:
+      description: "A page of RocketMQ messages."
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/RocketMqMessage" } }
+        next: { type: string, description: "The `cursor` of the next page; absent on the last." }
+    RocketMqMatches:
+      description: "The RocketMQ messages with a key or an id, newest first."
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/RocketMqMessage" } }
+        searchedToMs: { type: integer, description: "Present if a limit stopped the search: messages up to this Unix time may be missing." }
+    RocketMqTraceEvent:
+      description: "An event in the life of a message."
+      type: object
+      required: [timeMs, event, group, client, detail]
+      properties:
+        timeMs: { type: integer }
+        event: { type: string }
+        group: { type: string, description: "The producer group or consumer group; may be empty." }
+        client: { type: string, description: "The client's address; may be empty." }
+        detail: { type: string }
+    RocketMqTrace:
+      description: "The history of one RocketMQ message."
+      type: object
+      required: [events, groups, complete]
+      properties:
+        events: { type: array, items: { $ref: "#/components/schemas/RocketMqTraceEvent" } }
+        groups: { type: object, additionalProperties: { type: string }, description: "For each consumer group of the topic, `unread` or `passed`: whether its committed offset is beyond the message." }
+        complete: { type: boolean, description: "False if a search limit or a permission may hide events." }
+    RocketMqDrained:
+      description: "The result of resending or deleting dead letters."
+      type: object
+      required: [messages, remaining]
+      properties:
+        messages: { type: integer }
+        remaining: { type: integer, description: "The dead letters that were there at the start, and still are." }
+    RocketMqImport:
+      description: "The result of importing RocketMQ's metadata."
+      type: object
+      required: [topics, groups, rejected]
+      properties:
+        topics: { type: integer }
+        groups: { type: integer }
+        rejected: { type: array, items: { type: string }, description: "Each topic or group that was not imported, with the reason." }
     CreatedToken:
       description: A token that was just created. It cannot be read again.
       type: object

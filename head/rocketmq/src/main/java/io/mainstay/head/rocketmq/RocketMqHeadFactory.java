@@ -8,10 +8,15 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.rocketmq.admin.MetadataFileImporter;
+import io.mainstay.head.rocketmq.admin.MqAdminRoutes;
+import io.mainstay.head.rocketmq.admin.NameServerBridge;
 import io.mainstay.head.rocketmq.client.ClientRoutes;
 import io.mainstay.head.rocketmq.remoting.RemotingRoutes;
 import io.mainstay.head.rocketmq.remoting.RemotingServer;
 import io.mainstay.head.rocketmq.remoting.RouteTable;
+import io.mainstay.rocketmq.admin.BrokerAdmin;
+import io.mainstay.rocketmq.admin.MetadataImporter;
 import io.mainstay.rocketmq.broker.Broker;
 
 import java.io.IOException;
@@ -47,14 +52,19 @@ public final class RocketMqHeadFactory implements HeadFactory {
 
     @Override
     public List<Setting> settings() {
-        return List.of(ADVERTISED_HOST, MAX_CONNECTIONS);
+        return List.of(
+                ADVERTISED_HOST,
+                MAX_CONNECTIONS,
+                NameServerBridge.NAME_SERVERS,
+                NameServerBridge.NAMESPACE,
+                NameServerBridge.ACCEPT_SENDS);
     }
 
     @Override
     public List<SettingViolation> check(SettingValues values) {
         String advertised = values.text(ADVERTISED_HOST.key());
         return advertised.isEmpty() || AdvertisedAddress.parse(advertised) != null
-                ? List.of()
+                ? NameServerBridge.check(values)
                 : List.of(
                         new SettingViolation(
                                 ADVERTISED_HOST.key(),
@@ -73,14 +83,22 @@ public final class RocketMqHeadFactory implements HeadFactory {
     }
 
     @Override
+    public void prepare(HeadContext context) {
+        context.services().register(MetadataImporter.class, new MetadataFileImporter());
+    }
+
+    @Override
     public Head start(HeadContext context) throws IOException {
         SettingValues values = context.settings();
         Broker broker = context.services().get(Broker.class);
         RouteTable routeTable =
                 new RouteTable(broker, AdvertisedAddress.parse(values.text(ADVERTISED_HOST.key())));
         RemotingRoutes routes = new RemotingRoutes();
+        MqAdminRoutes.addTo(routes, context.services().get(BrokerAdmin.class), routeTable);
         ClientRoutes.addTo(routes, broker, routeTable, context.platform().clock());
-        return new RemotingServer(
-                context, routes, routeTable, values.intValue(MAX_CONNECTIONS.key()));
+        return NameServerBridge.attachTo(
+                new RemotingServer(
+                        context, routes, routeTable, values.intValue(MAX_CONNECTIONS.key())),
+                context);
     }
 }

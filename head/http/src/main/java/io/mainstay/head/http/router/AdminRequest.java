@@ -8,6 +8,7 @@ import io.mainstay.access.api.Decision;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.head.web.JsonResponses;
+import io.mainstay.head.web.RemoteAddresses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +131,14 @@ public record AdminRequest(
                             "namespace=" + String.join(", ", principal.namespaces()));
         }
         return decision.isAllowed();
+    }
+
+    /// Returns the client's address as ACLs name it.
+    public String clientHost() {
+        return RemoteAddresses.of(http) instanceof InetSocketAddress remote
+                        && !remote.isUnresolved()
+                ? remote.getAddress().getHostAddress()
+                : "";
     }
 
     /// Returns whether Kafka ACLs, znode ACLs and permissions in virtual hosts apply to the caller.

@@ -1,11 +1,8 @@
 package io.mainstay.head.http.topics;
 
 import io.mainstay.head.http.router.AdminRequest;
-import io.mainstay.head.web.RemoteAddresses;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
-
-import java.net.InetSocketAddress;
 
 /// Applies Kafka ACLs to the admin API callers that are subject to them. Each method responds with
 /// 403 and returns false if the ACLs deny the operation.
@@ -33,18 +30,10 @@ record KafkaAclGuard(AclStore store) {
             AdminRequest request, byte operation, byte type, String name, String description) {
         String user = "User:" + request.principal().name();
         if (!request.isSubjectToAcls()
-                || store.current().isAllowed(user, host(request), operation, type, name)) {
+                || store.current().isAllowed(user, request.clientHost(), operation, type, name)) {
             return true;
         }
         request.denyByAcl(description + " '" + name + "'");
         return false;
-    }
-
-    /// Formats the client's address as the Kafka listener does.
-    private static String host(AdminRequest request) {
-        return RemoteAddresses.of(request.http()) instanceof InetSocketAddress remote
-                        && !remote.isUnresolved()
-                ? remote.getAddress().getHostAddress()
-                : "";
     }
 }

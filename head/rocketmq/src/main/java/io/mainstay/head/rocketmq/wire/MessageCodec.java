@@ -44,6 +44,9 @@ public final class MessageCodec {
     /// Consumers derive the topic of a reply from this property.
     private static final String CLUSTER = "CLUSTER";
 
+    /// Consumers write no trace for a message without this property.
+    private static final String REGION = "MSG_REGION";
+
     /// Whether to wait for the disk. Every send does, and RocketMQ does not store it either.
     private static final String WAIT = "WAIT";
 
@@ -94,6 +97,9 @@ public final class MessageCodec {
                         (name, value) -> text.append(name).append('\1').append(value).append('\2'));
         if (message.property(CLUSTER) == null) {
             text.append(CLUSTER + '\1' + RocketMqNames.CLUSTER + '\2');
+        }
+        if (message.property(REGION) == null) {
+            text.append(REGION + "\1DefaultRegion\2");
         }
         byte[] properties = text.toString().getBytes(UTF_8);
         out.writeShort(properties.length).writeBytes(properties);

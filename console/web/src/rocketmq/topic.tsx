@@ -1,0 +1,64 @@
+import { useState } from "preact/hooks";
+import { rocketMqApi } from "../api/rocketmq";
+import { dateTimeMs } from "../format";
+import { Field, textOf } from "../forms";
+import { link, linkBack } from "../hash-router";
+import { live } from "../live";
+import { ResourceHeading, Tabs } from "../page-parts";
+import { usePolled } from "../polling";
+import { MessageTable, PendingMessages } from "./messages";
+
+const TABS = { find: "Find messages", delayed: "Delayed", half: "Half messages" };
+
+/** Finds a topic's messages, and lists those that consumers cannot see yet. */
+export function TopicPage({ name, tab }: { name: string; tab: string }) {
+  const current = Object.hasOwn(TABS, tab) ? tab : "find";
+  return (
+    <div class="listing">
+      <ResourceHeading name={name} up={linkBack("rocketmq", "topics")} upLabel="All topics" />
+      {live.canWrite ? (
+        <>
+          <Tabs titles={TABS} current={current} href={(each) => link("rocketmq", "topics", name, each)} />
+          {current === "find" ? <Finder topic={name} /> : <PendingMessages key={current} topic={name} half={current === "half"} empty={`No ${current} messages.`} />}
+        </>
+      ) : (
+        <p class="panel notice">Only operators can read messages.</p>
+      )}
+    </div>
+  );
+}
+
+function Finder({ topic }: { topic: string }) {
+  const [search, setSearch] = useState({ text: "", number: 0 });
+  return (
+    <>
+      <form
+        class="filters"
+        onSubmit={(event) => {
+          event.preventDefault();
+          setSearch({ text: textOf(new FormData(event.currentTarget), "key").trim(), number: search.number + 1 });
+        }}
+      >
+        <Field label="Key or message ID" name="key" required />
+        <button type="submit" class="primary">Search</button>
+      </form>
+      {search.text !== "" && <Matches key={search.number} topic={topic} text={search.text} />}
+    </>
+  );
+}
+
+function Matches({ topic, text }: { topic: string; text: string }) {
+  const [untilMs, setUntilMs] = useState("");
+  const { value: found, problem, notFound } = usePolled("matches " + untilMs, () => rocketMqApi.find(topic, text, untilMs), 0);
+  if (found === null) {
+    return <p class="panel notice">{notFound ? "This topic does not exist." : problem || "Searching…"}</p>;
+  }
+  return (
+    <>
+      <MessageTable items={found.items} empty="No message was found." />
+      {found.searchedToMs !== undefined && (
+        <p>The search stopped at {dateTimeMs(found.searchedToMs)}. <button type="button" onClick={() => setUntilMs(String(found.searchedToMs))}>Search older messages</button></p>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,147 @@
+package io.mainstay.rocketmq.admin;
+
+import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.GroupConfig;
+import io.mainstay.rocketmq.api.GroupMember;
+import io.mainstay.rocketmq.api.RocketMqNames;
+import io.mainstay.rocketmq.broker.BrokerSession;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.SettingsOutcome;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Creates, changes and deletes topics and consumer groups. Repeating a change is safe.
+public record MetadataEditor(AdminSession admin) {
+
+    /// Creates a topic, or adds queues to it.
+    public void putTopic(String name, int queues) {
+        admin.awaitCurrentMetadata();
+        Optional<TopicView> existing = await(admin.user().findTopic(KafkaAcl.DESCRIBE, name));
+        TopicView topic =
+                existing.orElseGet(
+                        () ->
+                                admin.audited(
+                                        "creation of topic " + name,
+                                        () -> await(admin.user().createTopic(name, queues))));
+        if (topic.partitions() > queues) {
+            throw BrokerException.invalid(
+                    "Topic '%s' has %d queues, which cannot be reduced to %d"
+                            .formatted(name, topic.partitions(), queues));
+        }
+        if (topic.partitions() < queues) {
+            admin.user().permissions().checkTopic(KafkaAcl.ALTER, name);
+            change("growth of topic " + name, new TopicChange.Grow(topic.name(), queues));
+        }
+    }
+
+    public void deleteTopic(String name) {
+        admin.awaitCurrentMetadata();
+        await(admin.user().findTopic(KafkaAcl.DELETE, name))
+                .ifPresent(
+                        topic ->
+                                change(
+                                        "deletion of topic " + name,
+                                        new TopicChange.Delete(topic.name())));
+    }
+
+    private void change(String action, TopicChange change) {
+        admin.audited(action, () -> BrokerSession.topicOf(await(admin.store().change(change))));
+    }
+
+    public void putGroup(String group, GroupConfig config) {
+        admin.user().permissions().checkGroup(KafkaAcl.ALTER_CONFIGS, group);
+        await(admin.user().authorize(group));
+        configure(group, config.toChanges());
+        await(admin.user().groupTopic(RocketMqNames.RETRY_PREFIX, group));
+    }
+
+    /// Restores a group's default settings. Its retry and dead letter topics stay.
+    public void deleteGroup(String group, boolean withOffsets) {
+        admin.user().permissions().checkGroup(KafkaAcl.DELETE, group);
+        if (withOffsets) {
+            admin.audited(
+                    "deletion of group " + group,
+                    () ->
+                            switch (await(admin.user().namespace().groupAdmin().delete(group))) {
+                                case ConsumerGroupAdmin.DeleteOutcome.HasMembers(String message) ->
+                                        throw BrokerException.invalid(message);
+                                case ConsumerGroupAdmin.DeleteOutcome.Unknown(String message) ->
+                                        throw new BrokerException(
+                                                BrokerException.Reason.UNKNOWN, message);
+                                default -> true;
+                            });
+        }
+        Map<String, @Nullable String> defaults = new TreeMap<>();
+        admin.user()
+                .groupConfig(group)
+                .toChanges()
+                .keySet()
+                .forEach(key -> defaults.put(key, null));
+        configure(group, defaults);
+    }
+
+    private void configure(String group, Map<String, @Nullable String> changes) {
+        admin.audited(
+                "settings of group " + group,
+                () ->
+                        switch (await(
+                                admin.user().namespace().groupSettings().change(group, changes))) {
+                            case SettingsOutcome.Done _ -> true;
+                            case SettingsOutcome.Invalid(String message) ->
+                                    throw BrokerException.invalid(message);
+                            case SettingsOutcome.Unavailable(String message) ->
+                                    throw BrokerException.unavailable(message);
+                            case SettingsOutcome.Unknown(String message) ->
+                                    throw new BrokerException(
+                                            BrokerException.Reason.UNKNOWN, message);
+                        });
+    }
+
+    /// Replaces a group's offsets in some queues of a topic.
+    ///
+    /// @return the push consumers, which keep their own positions until the caller notifies them
+    public List<GroupMember> resetOffsets(
+            String group, TopicView topic, Map<Integer, Long> offsets) {
+        admin.user().permissions().checkRole(Action.WRITE);
+        await(admin.user().authorize(group));
+        String name = RocketMqNames.clientTopic(topic.name());
+        List<GroupMember> members = await(admin.user().consumers(group));
+        if (members.stream().anyMatch(member -> member.kind() == GroupMember.Kind.PULL)) {
+            throw BrokerException.invalid(
+                    "Stop the pull consumers of group '"
+                            + group
+                            + "' first: they would overwrite the new offsets");
+        }
+        List<GroupOffsetStore.Commit> commits =
+                offsets.entrySet().stream()
+                        .map(
+                                each ->
+                                        GroupOffsetStore.Commit.of(
+                                                topic.partitionId(each.getKey()), each.getValue()))
+                        .toList();
+        return admin.audited(
+                "offset reset of group " + group + " for topic " + name,
+                () -> {
+                    String error =
+                            await(admin.user().namespace().groupOffsets().commit(group, commits));
+                    if (!error.isEmpty()) {
+                        throw new BrokerException(BrokerException.Reason.UNKNOWN, error);
+                    }
+                    return members.stream()
+                            .filter(member -> member.kind() == GroupMember.Kind.PUSH)
+                            .toList();
+                });
+    }
+}

@@ -1,0 +1,61 @@
+package io.mainstay.head.rocketmq.admin;
+
+import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
+
+import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.head.rocketmq.wire.ResponseCode;
+import io.mainstay.rocketmq.admin.MessageLookup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/// Finds messages by key and by id.
+final class MessageQueryHandlers {
+
+    /// Clients wait 18 s.
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(12);
+
+    private MessageQueryHandlers() {}
+
+    static RemotingCommand findByKey(AdminCall call) {
+        RemotingCommand request = call.request();
+        if (!call.isPrimary()) {
+            return RemotingCommand.error(
+                    ResponseCode.QUERY_NOT_FOUND,
+                    "The broker at " + call.primary() + " searches all queues");
+        }
+        MessageLookup.Result found =
+                new MessageLookup(call.admin(), SEARCH_TIMEOUT)
+                        .find(
+                                request.text("topic"),
+                                request.text("key"),
+                                request.number("beginTimestamp"),
+                                request.number("endTimestamp"),
+                                request.integer("maxNum"));
+        if (found.messages().isEmpty()) {
+            return found.searchedToMs() instanceof Long reached
+                    ? RemotingCommand.error(
+                            ResponseCode.SYSTEM_ERROR,
+                            "The search timed out at "
+                                    + Instant.ofEpochMilli(reached)
+                                    + "; narrow its time range")
+                    : RemotingCommand.error(
+                            ResponseCode.QUERY_NOT_FOUND, "No message has this key");
+        }
+        return RemotingCommand.of(
+                ResponseCode.SUCCESS,
+                Map.of(
+                        "indexLastUpdateTimestamp",
+                        String.valueOf(call.admin().clock().wallMs()),
+                        "indexLastUpdatePhyoffset",
+                        "0"),
+                call.encode(found.messages().reversed()));
+    }
+
+    static RemotingCommand findById(AdminCall call) {
+        return RemotingCommand.success(
+                call.encode(List.of(await(call.user().message(call.request().number("offset"))))));
+    }
+}

@@ -1,0 +1,161 @@
+package io.mainstay.head.rocketmq.admin;
+
+import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
+
+import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.head.rocketmq.wire.RemotingJson;
+import io.mainstay.rocketmq.admin.MetadataEditor;
+import io.mainstay.rocketmq.api.BrokerException;
+import io.mainstay.rocketmq.api.RocketMqNames;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicView;
+
+import tools.jackson.databind.JsonNode;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Creates, deletes and describes topics.
+final class TopicAdminHandlers {
+
+    private TopicAdminHandlers() {}
+
+    static RemotingCommand put(AdminCall call) {
+        RemotingCommand request = call.request();
+        Map<String, String> attributes = new TreeMap<>();
+        for (String attribute : request.text("attributes", "").split(",", -1)) {
+            String[] pair = attribute.split("=", 2);
+            if (!attribute.isEmpty()) {
+                attributes.put(pair[0], pair.length == 2 ? pair[1] : "");
+            }
+        }
+        int queues =
+                MetadataCodec.checkTopic(
+                        request.integer("readQueueNums"),
+                        request.integer("writeQueueNums"),
+                        request.integer("perm"),
+                        request.integer("topicSysFlag", 0),
+                        attributes);
+        new MetadataEditor(call.admin()).putTopic(request.text("topic"), queues);
+        return RemotingCommand.success();
+    }
+
+    static RemotingCommand putAll(AdminCall call) {
+        for (JsonNode topic : RemotingJson.parse(call.request().body()).path("topicConfigList")) {
+            new MetadataEditor(call.admin())
+                    .putTopic(
+                            RemotingJson.text(topic, "topicName", ""),
+                            MetadataCodec.parseTopic(topic));
+        }
+        return RemotingCommand.success();
+    }
+
+    static RemotingCommand delete(AdminCall call) {
+        new MetadataEditor(call.admin()).deleteTopic(call.request().text("topic"));
+        return RemotingCommand.success();
+    }
+
+    /// Follows [#delete], which has removed the route. A topic that a producer has recreated since must stay.
+    static RemotingCommand deleteRoute(AdminCall call) {
+        call.user().permissions().checkTopic(KafkaAcl.DELETE, call.request().text("topic"));
+        return RemotingCommand.success();
+    }
+
+    static RemotingCommand names(AdminCall call) {
+        boolean isOurs =
+                call.request().text("cluster", RocketMqNames.CLUSTER).equals(RocketMqNames.CLUSTER);
+        return AdminBodies.response(
+                Map.of("topicList", isOurs ? call.admin().topics().keySet() : List.of()));
+    }
+
+    static RemotingCommand systemNames(AdminCall call) {
+        return AdminBodies.response(Map.of("topicList", List.of(RocketMqNames.TRACE_TOPIC)));
+    }
+
+    static RemotingCommand config(AdminCall call) {
+        return AdminBodies.response(configOf(call.topic(KafkaAcl.DESCRIBE)));
+    }
+
+    static RemotingCommand allConfigs(AdminCall call) {
+        Map<String, Object> table = new TreeMap<>();
+        call.admin().topics().forEach((name, topic) -> table.put(name, configOf(topic)));
+        return AdminBodies.response(Map.of("topicConfigTable", table));
+    }
+
+    private static Map<String, Object> configOf(TopicView topic) {
+        return MetadataCodec.topic(
+                RocketMqNames.clientTopic(topic.name()),
+                topic.partitions(),
+                MetadataCodec.READ | MetadataCodec.WRITE);
+    }
+
+    static RemotingCommand offsets(AdminCall call) {
+        TopicView topic = call.topic(KafkaAcl.DESCRIBE);
+        Map<Map<String, Object>, Object> table = new LinkedHashMap<>();
+        for (int queue = 0; queue < topic.partitions(); queue++) {
+            PartitionOffsets range = await(call.user().range(topic, queue));
+            table.put(
+                    AdminBodies.queue(call.request().text("topic"), queue),
+                    Map.of(
+                            "minOffset",
+                            range.start(),
+                            "maxOffset",
+                            range.stableEnd(),
+                            "lastUpdateTimestamp",
+                            call.admin().storedMs(topic, queue, range.stableEnd() - 1)));
+        }
+        return RemotingCommand.success(AdminBodies.offsetTable(table));
+    }
+
+    /// Counts the retained messages of the last minute, hour and day; for a group, those that it has passed.
+    static RemotingCommand stats(AdminCall call) {
+        String[] key = call.request().text("statsKey").split("@", 2);
+        if (!call.request()
+                .text("statsName")
+                .equals(key.length == 1 ? "TOPIC_PUT_NUMS" : "GROUP_GET_NUMS")) {
+            throw BrokerException.invalid("statsName must be TOPIC_PUT_NUMS or GROUP_GET_NUMS");
+        }
+        TopicView topic = call.admin().topic(KafkaAcl.DESCRIBE, key[0]);
+        Map<Integer, Long> ends = new TreeMap<>();
+        if (call.isPrimary() && key.length == 2) {
+            ends.putAll(GroupAdminHandlers.committed(call, key[1], topic));
+        } else if (call.isPrimary()) {
+            for (int queue = 0; queue < topic.partitions(); queue++) {
+                ends.put(queue, await(call.user().range(topic, queue)).stableEnd());
+            }
+        }
+        Function<Duration, Object> count =
+                period -> {
+                    long sinceMs = call.admin().clock().wallMs() - period.toMillis();
+                    long sum =
+                            ends.entrySet().stream()
+                                    .mapToLong(
+                                            end ->
+                                                    Math.max(
+                                                            0,
+                                                            end.getValue()
+                                                                    - await(
+                                                                            call.user()
+                                                                                    .offsetForTime(
+                                                                                            topic,
+                                                                                            end
+                                                                                                    .getKey(),
+                                                                                            sinceMs))))
+                                    .sum();
+                    return Map.of("sum", sum, "tps", (double) sum / period.toSeconds());
+                };
+        return AdminBodies.response(
+                Map.of(
+                        "statsMinute",
+                        count.apply(Duration.ofMinutes(1)),
+                        "statsHour",
+                        count.apply(Duration.ofHours(1)),
+                        "statsDay",
+                        count.apply(Duration.ofDays(1))));
+    }
+}
