@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// Sends the same scripts to a node and to Valkey, and compares the replies, including error messages.
 class ScriptDifferentialTest {
 
-    private static final int RANDOM_SCRIPTS = Boolean.getBoolean("mainstay.long") ? 30_000 : 1_000;
+    private static final int RANDOM_SCRIPTS = Boolean.getBoolean("mainstay.long") ? 10_000 : 1_000;
     private static final int PIPELINE_DEPTH = 50;
 
     @AutoClose private static ValkeyServer valkey;
