@@ -46,6 +46,8 @@ class AdminApiResponsesTest {
             Set.of(
                     "/transactions",
                     "/coordination/znodes",
+                    "/redis/databases/{database}/keys",
+                    "/redis/databases/{database}/key",
                     "/rocketmq/groups/{group}/dead-letters",
                     "/rocketmq/topics/{topic}/pending",
                     "/rocketmq/topics/{topic}/messages",
@@ -325,6 +327,7 @@ class AdminApiResponsesTest {
         String path =
                 parts[1].substring("/api/v1".length())
                         .replace("{node}", "1")
+                        .replace("{database}", "0")
                         .replace("{limit}", "max-connections")
                         .replaceAll("\\{\\w+}", "a1");
         JsonNode error =
