@@ -53,11 +53,14 @@ record CursorStore(
     }
 
     CompletableFuture<CursorView> view(GroupQueue queue, int topic, List<Long> otherFilters) {
+        // A take is checked against the raft group's time, which a replica knows best.
+        var replica = service.serving(queue.raftGroup());
+        long timeMs = replica == null ? clock.wallMs() : replica.group().timeMs();
         CompletableFuture<CursorView> view = new CompletableFuture<>();
         service.read(
                 queue.raftGroup(),
                 PopMachine.VIEW,
-                new CursorView.Request(queue.key(), topic, otherFilters, clock.wallMs()),
+                new CursorView.Request(queue.key(), topic, otherFilters, timeMs),
                 result -> complete(view, result));
         return view;
     }

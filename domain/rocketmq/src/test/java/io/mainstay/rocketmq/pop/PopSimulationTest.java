@@ -51,8 +51,7 @@ import java.util.stream.Collectors;
 /// - A FIFO group processes each queue in order.
 /// - After the faults, every group's offsets reach the ends of its queues.
 class PopSimulationTest {
-    private static final Supplier<FaultMix> EVERY_FAULT =
-            () -> FaultMix.withGoodClocks(10_000, 200);
+    private static final Supplier<FaultMix> EVERY_FAULT = () -> FaultMix.withGoodClocks(10_000, 80);
 
     private int acksDuringFaults;
 
@@ -276,10 +275,7 @@ class PopSimulationTest {
                                                             failure);
                                                     if (batch != null) {
                                                         group.onReceived(
-                                                                batch,
-                                                                askedNanos,
-                                                                host.nanos(),
-                                                                INVISIBLE_MS);
+                                                                batch, askedNanos, INVISIBLE_MS);
                                                         batch.stream()
                                                                 .takeWhile(_ -> !isFaulty(8))
                                                                 .forEach(

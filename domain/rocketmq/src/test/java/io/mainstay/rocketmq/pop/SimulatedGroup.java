@@ -37,14 +37,12 @@ final class SimulatedGroup {
     /// The ids of the messages that were processed, or moved to another topic, since the last reset.
     final Set<Long> handled = new HashSet<>();
 
-    /// By message id: the time of a confirmed ack, and the latest delivery with the earliest end of its invisibility.
+    /// The time of each confirmed ack, by message id.
     final Map<Long, Long> ackedNanos = new HashMap<>();
 
-    private final Map<Long, Delivery> deliveries = new HashMap<>();
+    private final Map<Long, Long> lastTakenMs = new HashMap<>();
     private boolean wasReset;
     private long lastId;
-
-    private record Delivery(long receipt, long invisibleUntilNanos) {}
 
     SimulatedGroup(String name, int number, boolean isOrdered, String... filters) {
         this.name = name;
@@ -89,7 +87,7 @@ final class SimulatedGroup {
         }
     }
 
-    void onReceived(List<PoppedMessage> batch, long askedNanos, long nowNanos, long invisibleMs) {
+    void onReceived(List<PoppedMessage> batch, long askedNanos, long invisibleMs) {
         for (PoppedMessage message : wasReset ? List.<PoppedMessage>of() : batch) {
             long id = message.stored().id();
             require(
@@ -97,16 +95,12 @@ final class SimulatedGroup {
                     "%s got message %d after its ack",
                     name,
                     id);
-            Delivery before =
-                    deliveries.put(
-                            id,
-                            new Delivery(
-                                    message.handle().receipt(),
-                                    askedNanos + (invisibleMs - 1) * MS));
+            // A receipt contains the raft group's time. The nodes' clocks are skewed against real
+            // time.
+            long takenMs = message.handle().receipt() >> 10;
+            Long before = lastTakenMs.put(id, takenMs);
             require(
-                    before == null
-                            || before.receipt() > message.handle().receipt()
-                            || before.invisibleUntilNanos() <= nowNanos,
+                    before == null || Math.abs(takenMs - before) >= invisibleMs,
                     "%s got message %d while it was invisible",
                     name,
                     id);
