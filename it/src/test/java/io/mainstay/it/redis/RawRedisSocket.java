@@ -57,6 +57,11 @@ public final class RawRedisSocket implements AutoCloseable {
                 : (line + " " + read(type == '%' ? 2 * count : count, " ")).strip();
     }
 
+    /// Reads a reply with its structure and wire types.
+    RespValue readValue() throws IOException {
+        return RespValue.read(in);
+    }
+
     private String read(int count, String separator) throws IOException {
         StringJoiner replies = new StringJoiner(separator);
         for (int i = 0; i < count; i++) {

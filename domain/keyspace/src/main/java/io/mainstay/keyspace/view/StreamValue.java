@@ -83,13 +83,12 @@ public record StreamValue(
                 groups.remove(group -> group.name().compareTo(name)));
     }
 
-    /// Returns whether a group's `entriesRead` is known, and no entry ahead of it was removed.
+    /// Returns whether a group's `entriesRead` is known, and XDEL has left no gap ahead of it.
     public boolean isCounterValid(StreamGroup group) {
-        StreamId position = group.lastDeliveredId();
+
         return entriesAdded > 0
                 && group.entriesRead() != StreamGroup.UNKNOWN
-                && !position.isBefore(firstId())
-                && !hasGapFrom(position);
+                && !hasGapFrom(group.lastDeliveredId());
     }
 
     /// Returns whether XDEL may have left a gap at or after `id`.

@@ -139,10 +139,7 @@ final class SortCommand {
     private Row row(byte[] element) {
         byte[] weight = lookUp(byPattern, element);
         execution.budget().chargeCopy(weight == null ? 0 : weight.length);
-        double score =
-                isAlpha || weight == null || weight.length == 0
-                        ? 0
-                        : RedisNumbers.parseDouble(weight);
+        double score = isAlpha || weight == null ? 0 : RedisNumbers.parseDouble(weight);
         if (Double.isNaN(score)) {
             throw CommandException.of("One or more scores can't be converted into double");
         }

@@ -166,9 +166,12 @@ final class StreamReadCommand {
         List<StreamEntry> entries = entriesAfter(stream, editor.group().lastDeliveredId());
         for (StreamEntry entry : entries) {
             StreamGroup group = editor.group();
+            boolean isConsecutive =
+                    stream.isCounterValid(group)
+                            && !group.lastDeliveredId().isBefore(stream.firstId());
             editor.moveTo(
                     entry.id(),
-                    stream.isCounterValid(group)
+                    isConsecutive
                             ? group.entriesRead() + 1
                             : stream.entriesAddedThrough(entry.id()));
             if (!isNoAck) {

@@ -1,0 +1,83 @@
+package io.mainstay.it.redis;
+
+import io.mainstay.keyspace.rules.RandomRedisCommands;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+
+/// Removes from a reply what two correct servers may disagree on: unspecified order, random
+/// choices, the clock and internal sizes.
+final class ReplyMask {
+
+    private static final Pattern VARYING_FIELD =
+            Pattern.compile("\"(idle|inactive|seen-time|active-time|radix-tree-.*)\"");
+
+    private ReplyMask() {}
+
+    static RespValue apply(List<String> command, RespValue reply) {
+        if (reply.type() == '-') {
+            // A mangled command may have several mistakes, of which either can be reported.
+            return command.contains(RandomRedisCommands.JUNK) ? reply.withText("") : reply;
+        }
+        return switch (command.getFirst()) {
+            case "KEYS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "SPOP" -> sorted(reply, 1);
+            case "SCAN", "SSCAN" -> reply.map(part -> sorted(part, 1));
+            case "HGETALL" -> command.contains("bighash") ? sorted(reply, 2) : reply;
+            case "RANDOMKEY", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER", "TIME" -> shape(reply);
+            case "TTL" -> rounded(reply, 1_000);
+            case "PTTL" -> rounded(reply, 1_000_000);
+            case "XPENDING" ->
+                    command.size() == 3
+                            ? reply
+                            : reply.map(
+                                    entry ->
+                                            entry.map(
+                                                    part ->
+                                                            part == entry.items().get(2)
+                                                                    ? shape(part)
+                                                                    : part));
+            case "XINFO" -> withoutTimes(reply);
+            default -> command.getFirst().matches("Z.*|EXEC") ? withUnsignedZeros(reply) : reply;
+        };
+    }
+
+    private static RespValue sorted(RespValue reply, int groupSize) {
+        return reply.withItems(
+                reply.items().stream()
+                        .gather(Gatherers.windowFixed(groupSize))
+                        .sorted(Comparator.comparing(group -> group.getFirst().text()))
+                        .flatMap(List::stream)
+                        .toList());
+    }
+
+    /// Whether Valkey keeps the sign of the score -0 depends on the size of the set.
+    private static RespValue withUnsignedZeros(RespValue reply) {
+        return reply.text().matches("-0|\"-0\"")
+                ? reply.withText(reply.text().replace("-", ""))
+                : reply.map(ReplyMask::withUnsignedZeros);
+    }
+
+    private static RespValue shape(RespValue reply) {
+        boolean isAbsent = reply.type() != ',' && reply.text().equals("-1");
+        return isAbsent ? reply : reply.withText("").map(ReplyMask::shape);
+    }
+
+    private static RespValue rounded(RespValue reply, long unit) {
+        long value = Long.parseLong(reply.text());
+        return value < 0 ? reply : reply.withText(Long.toString(Math.ceilDiv(value, unit)));
+    }
+
+    private static RespValue withoutTimes(RespValue reply) {
+        List<RespValue> items = new ArrayList<>();
+        for (RespValue item : reply.items()) {
+            boolean isTimestamp = item.type() == ':' && item.text().length() == 13;
+            boolean varies =
+                    !items.isEmpty() && VARYING_FIELD.matcher(items.getLast().text()).matches();
+            items.add(isTimestamp || varies ? shape(item) : withoutTimes(item));
+        }
+        return reply.withItems(items);
+    }
+}
