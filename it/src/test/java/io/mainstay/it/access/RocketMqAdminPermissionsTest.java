@@ -116,9 +116,14 @@ class RocketMqAdminPermissionsTest {
 
     private static String keyCommand(String line) throws Exception {
         CliRunner.Result result =
-                new InProcessCli(Map.of("MAINSTAY_TOKEN", node.newToken(SecuredNode.ROOT)))
+                new InProcessCli(Map.of())
                         .run(
-                                ("user key " + line + " -o json --server " + node.url("http", ""))
+                                ("user key "
+                                                + line
+                                                + " --token="
+                                                + node.newToken(SecuredNode.ROOT)
+                                                + " -o json --server "
+                                                + node.url("http", ""))
                                         .split(" "));
         assertThat(result.exitCode()).as(result.toString()).isZero();
         return result.out();
