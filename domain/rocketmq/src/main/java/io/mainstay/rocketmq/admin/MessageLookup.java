@@ -53,6 +53,10 @@ public final class MessageLookup {
         this.deadlineNanos = admin.clock().nanoTime() + timeout.toNanos();
     }
 
+    boolean isExpired() {
+        return admin.clock().nanoTime() - deadlineNanos >= 0;
+    }
+
     public static OptionalLong parseOffsetId(String text) {
         Matcher id = OFFSET_ID.matcher(text);
         return id.matches()
@@ -147,7 +151,7 @@ public final class MessageLookup {
             }
             // A unique key repeats only where its producer retried, so the rest is not worth a
             // scan.
-        } while (admin.clock().nanoTime() - deadlineNanos < 0
+        } while (!isExpired()
                 && (hasCopies
                         || found.stream()
                                 .noneMatch(stored -> stored.message().uniqueKey().equals(key))));

@@ -15,7 +15,7 @@ import io.mainstay.rocketmq.admin.DeadLetterQueue;
 import io.mainstay.rocketmq.admin.GroupInspector;
 import io.mainstay.rocketmq.admin.MessageLookup;
 import io.mainstay.rocketmq.admin.MessagePage;
-import io.mainstay.rocketmq.admin.MessageTracer;
+import io.mainstay.rocketmq.admin.MessageTraceBuilder;
 import io.mainstay.rocketmq.admin.MetadataImporter;
 import io.mainstay.rocketmq.admin.PendingMessages;
 import io.vertx.core.http.HttpMethod;
@@ -255,7 +255,7 @@ public final class RocketMqRoutes {
                 request,
                 admin ->
                         RocketMqTraceJson.of(
-                                new MessageTracer(admin, SEARCH_TIMEOUT)
+                                new MessageTraceBuilder(admin, SEARCH_TIMEOUT)
                                         .trace(request.pathParam(0), request.pathParam(1))));
     }
 

@@ -11,13 +11,15 @@ import io.mainstay.topics.api.KafkaAcl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Builds one [MessageTrace] from the message, its copies in retry and dead letter topics, and the
 /// records that clients write to the trace topic.
-public final class MessageTracer {
+public final class MessageTraceBuilder {
 
     /// Allows for differences between the clocks of clients and nodes.
     private static final long CLOCK_SKEW_MS = 60_000;
@@ -28,7 +30,7 @@ public final class MessageTracer {
     private final Map<String, Boolean> passedByGroup = new TreeMap<>();
     private boolean isComplete = true;
 
-    public MessageTracer(AdminSession admin, Duration timeout) {
+    public MessageTraceBuilder(AdminSession admin, Duration timeout) {
         this.admin = admin;
         this.lookup = new MessageLookup(admin, timeout);
     }
@@ -51,19 +53,18 @@ public final class MessageTracer {
         } else {
             addOriginal(original, groups);
         }
-        for (GroupLag group : groups) {
-            search(RocketMqNames.RETRY_PREFIX + group.name(), uniqueKey, sinceMs)
-                    .forEach(
-                            copy ->
-                                    addCopy(
-                                            copy,
-                                            copy.message().retries() == 0 ? "resent" : "retried",
-                                            group.name()));
-            search(RocketMqNames.DEAD_LETTER_PREFIX + group.name(), uniqueKey, sinceMs)
-                    .forEach(copy -> addCopy(copy, "dead-lettered", group.name()));
-        }
         search(RocketMqNames.TRACE_TOPIC, uniqueKey, sinceMs)
                 .forEach(batch -> events.addAll(ClientTraceParser.parse(batch, uniqueKey)));
+        // A group can have retries before its first commit, so the others are searched too.
+        Set<String> names = new LinkedHashSet<>(groups.stream().map(GroupLag::name).toList());
+        names.addAll(new GroupInspector(admin).names());
+        for (String group : names) {
+            if (lookup.isExpired()) {
+                isComplete = false;
+                break;
+            }
+            addCopies(group, uniqueKey, sinceMs);
+        }
         if (events.isEmpty() && isComplete) {
             throw new BrokerException(
                     BrokerException.Reason.NO_MESSAGE, "The topic has no message with this id");
@@ -91,6 +92,16 @@ public final class MessageTracer {
                                             at ->
                                                     at.partition() == stored.queue()
                                                             && at.offset() > stored.offset()));
+        }
+    }
+
+    private void addCopies(String group, String uniqueKey, long sinceMs) {
+        for (StoredMessage copy : search(RocketMqNames.RETRY_PREFIX + group, uniqueKey, sinceMs)) {
+            addCopy(copy, copy.message().retries() == 0 ? "resent" : "retried", group);
+        }
+        for (StoredMessage copy :
+                search(RocketMqNames.DEAD_LETTER_PREFIX + group, uniqueKey, sinceMs)) {
+            addCopy(copy, "dead-lettered", group);
         }
     }
 
