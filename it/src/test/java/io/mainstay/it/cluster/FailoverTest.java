@@ -35,7 +35,6 @@ class FailoverTest {
                 NacosWorkload nacos =
                         new NacosWorkload(
                                 cluster.nodes(), Collections.nCopies(4, NacosClientVersion.V3));
-                RedisWorkload redis = new RedisWorkload(cluster.nodes(), 1);
                 CheckedQueue queue =
                         new CheckedQueue(
                                 "orders",
@@ -48,7 +47,8 @@ class FailoverTest {
                 workload.start();
                 workload.awaitProgress();
             }
-            try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes)) {
+            try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes);
+                    RedisWorkload redis = new RedisWorkload(nodes, 1)) {
                 Conditions.await(
                         "a registration at each node",
                         Workload.DEADLINE,
