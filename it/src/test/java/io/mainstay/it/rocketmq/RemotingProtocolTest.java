@@ -242,7 +242,7 @@ class RemotingProtocolTest {
     @Test
     void pollsOfAClientThatDoesNotReadLoadFewMessages() throws Exception {
         wire.send("unread", "", "first");
-        double before = metric("rocketmq_messages_delivered_total");
+        double before = metric("mainstay_rocketmq_messages_delivered_total");
         try (RemotingWireClient slow = new RemotingWireClient(node.rocketMqAddress())) {
             for (int i = 0; i < 500; i++) {
                 slow.write(
@@ -251,12 +251,13 @@ class RemotingProtocolTest {
                                 queueFields("slow", "unread") + "&sysFlag=6&queueOffset=1",
                                 null));
             }
-            StockClients.await().until(() -> metric("rocketmq_polls_waiting") == 500);
+            StockClients.await().until(() -> metric("mainstay_rocketmq_polls_waiting") == 500);
             wire.call(310, sendFields("unread", ""), new byte[1 << 20]);
 
             assertThat(wire.poll("unread", 1)).hasSize(1);
             assertThat(slow.nextResponse().getCode()).isZero();
-            assertThat(metric("rocketmq_messages_delivered_total") - before).isBetween(2.0, 100.0);
+            assertThat(metric("mainstay_rocketmq_messages_delivered_total") - before)
+                    .isBetween(2.0, 100.0);
         }
     }
 

@@ -19,27 +19,34 @@ public final class BrokerMetrics {
 
     void register(MetricRegistry meters, MessageReader reader) {
         meters.counter(
-                Metric.of("rocketmq.messages.sent", "Messages stored for RocketMQ producers"),
+                Metric.of(
+                        "mainstay.rocketmq.messages.sent",
+                        "Messages stored for RocketMQ producers"),
                 sent::sum);
         meters.counter(
                 Metric.of(
-                        "rocketmq.messages.delivered", "Messages delivered to RocketMQ consumers"),
+                        "mainstay.rocketmq.messages.delivered",
+                        "Messages delivered to RocketMQ consumers"),
                 delivered::sum);
         meters.counter(
                 Metric.of(
-                        "rocketmq.retries",
+                        "mainstay.rocketmq.retries",
                         "Messages that RocketMQ consumers returned for a retry"),
                 retried::sum);
         meters.counter(
-                Metric.of("rocketmq.dead.letters", "Messages moved to RocketMQ dead letter topics"),
+                Metric.of(
+                        "mainstay.rocketmq.dead.letters",
+                        "Messages moved to RocketMQ dead letter topics"),
                 deadLettered::sum);
         meters.counter(
                 Metric.of(
-                        "rocketmq.transaction.checks",
+                        "mainstay.rocketmq.transaction.checks",
                         "Transaction checks sent to RocketMQ producers"),
                 checks::sum);
         meters.gauge(
-                Metric.of("rocketmq.polls.waiting", "Long polls that are waiting for a message"),
+                Metric.of(
+                        "mainstay.rocketmq.polls.waiting",
+                        "Long polls that are waiting for a message"),
                 reader::waitingPolls);
     }
 }
