@@ -484,8 +484,12 @@
                       <exclude>net.jqwik:*</exclude>
                       <exclude>org.mockito:*</exclude>
                     </excludes>
-                    <!-- Needed only by Curator's test suite, which runs against a node. -->
-                    <includes><include>org.mockito:mockito-core:4.9.0:jar:test</include></includes>
+                    <includes>
+                      <!-- Needed only by Curator's test suite, which runs against a node. -->
+                      <include>org.mockito:mockito-core:4.9.0:jar:test</include>
+                      <!-- Needed only by RocketMQ's stock client in tests. -->
+                      <include>com.alibaba:fastjson:1.2.83:jar:test</include>
+                    </includes>
                   </bannedDependencies>
                   <dependencyConvergence/>
                 </rules>
