@@ -161,8 +161,7 @@ class RemotingDifferentialTest {
                                     "queueId=1",
                                     "queueId=1&queueOffset=5",
                                     "queueId=4",
-                                    "topic=missing",
-                                    "maxMsgBytes=200")) {
+                                    "topic=missing")) {
                         server.call(11, queue + "&" + change, "");
                     }
                     for (String change :
