@@ -68,7 +68,6 @@ class RemotingDifferentialTest {
                 RocketMqServerProcess.start(
                         ExamplePaths.rocketMqPeer(),
                         home.resolve("real"),
-                        "transactionTimeOut=1000",
                         "transactionCheckInterval=2000",
                         "brokerFastFailureEnable=false");
         node = EmbeddedNode.start(home.resolve("node"));

@@ -18,6 +18,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.RPCHook;
@@ -94,6 +95,7 @@ public class StockClients implements AutoCloseable {
                 new DefaultMQPushConsumer(name, signer, new AllocateMessageQueueAveragely());
         configure(consumer);
         consumer.setConsumeThreadMin(2);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setAwaitTerminationMillisWhenShutdown(TIMEOUT.toMillis());
         setup.apply(consumer);
         consumer.start();
@@ -131,6 +133,7 @@ public class StockClients implements AutoCloseable {
 
     public DefaultLitePullConsumer litePull(Setup<DefaultLitePullConsumer> setup) throws Exception {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(name, signer);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         configure(consumer);
         setup.apply(consumer);
         consumer.start();
