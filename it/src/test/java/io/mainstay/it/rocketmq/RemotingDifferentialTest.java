@@ -71,6 +71,10 @@ class RemotingDifferentialTest {
                         "transactionCheckInterval=2000",
                         "brokerFastFailureEnable=false");
         node = EmbeddedNode.start(home.resolve("node"));
+        // The name server may have no routes yet when the broker reports its start.
+        try (RemotingWireClient nameServer = new RemotingWireClient(real.nameServerAddress())) {
+            StockClients.await().until(() -> nameServer.call(105, "topic=TBW102").getCode() == 0);
+        }
     }
 
     @TestFactory
