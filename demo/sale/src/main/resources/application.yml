@@ -48,6 +48,12 @@ sale:
   # The node's admin API and dtm listener.
   node: http://127.0.0.1:8700
   transactions: http://127.0.0.1:36789
+  # amqp, or rocketmq with this name server.
+  orders: amqp
+  name-server: 127.0.0.1:9876
+  # counter, or redis at this address.
+  stock: counter
+  redis: redis://127.0.0.1:6379
   product: lamp
   amount: 500
   cents: 4900

@@ -57,7 +57,16 @@ class SaleTest {
 
     @Test
     void nothingIsOversoldAndEveryPaidOrderIsNotified() {
-        try (JavaProcess sale = sale()) {
+        assertConsistent();
+    }
+
+    @Test
+    void saleIsConsistentOverRocketMqAndRedis() {
+        assertConsistent("--rocketmq", "--redis");
+    }
+
+    private void assertConsistent(String... options) {
+        try (JavaProcess sale = sale(options)) {
             awaitEnd(sale);
             assertThat(sale.exitCode()).as(sale.log()).isZero();
             assertThat(sale.log()).contains("Every check held.");

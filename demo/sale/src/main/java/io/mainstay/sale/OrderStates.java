@@ -8,8 +8,8 @@ import io.mainstay.transactions.client.TransactionException;
 
 import jakarta.servlet.http.HttpServletRequest;
 
-import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -51,19 +51,24 @@ class OrderStates {
         this.queue = queue;
     }
 
-    @RabbitListener(queues = OrderQueue.WISHES)
-    void open(String order) throws InterruptedException {
+    static void open(JdbcTemplate jdbc, String order) {
         jdbc.update("update orders set state = 'OPEN' where id = ? and state = 'WISHED'", order);
-        queue.remind(order);
+    }
+
+    @EventListener
+    void onSubmitted(OrderQueue.Submitted event) throws InterruptedException {
+        open(jdbc, event.order());
+        queue.remind(event.order());
     }
 
     /// If this process dies between the two steps, one item stays unsold. No item is sold twice,
     /// because the stock service is authoritative.
-    @RabbitListener(queues = OrderQueue.UNPAID)
-    void expire(String order) throws InterruptedException {
+    @EventListener
+    void expire(OrderQueue.Due event) throws InterruptedException {
+        String order = event.order();
         if (jdbc.update("update orders set state = 'GONE' where id = ? and state = 'OPEN'", order)
                 == 1) {
-            pieces.giveBack();
+            pieces.giveBack(order);
         }
     }
 

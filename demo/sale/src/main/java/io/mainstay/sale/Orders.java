@@ -15,6 +15,8 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
+import redis.clients.jedis.exceptions.JedisException;
+
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -52,7 +54,7 @@ class Orders {
     void goOn() throws InterruptedException {
         for (String order :
                 jdbc.queryForList("select id from orders where state = 'WISHED'", String.class)) {
-            queue.wish(order);
+            queue.submit(order);
         }
     }
 
@@ -81,7 +83,7 @@ class Orders {
         }
         try {
             return pieces.areGone() ? said(410, "Sold out.") : take(product, buyer);
-        } catch (LockException away) {
+        } catch (LockException | JedisException unavailable) {
             return later();
         } finally {
             room.release();
@@ -101,10 +103,10 @@ class Orders {
         }
         boolean wished = false;
         try {
-            if (!pieces.takeOne()) {
+            if (!pieces.takeOne(order)) {
                 return said(410, "Sold out.");
             }
-            wished = queue.wish(order);
+            wished = queue.submit(order);
             return wished ? ResponseEntity.accepted().body(Map.of("order", order)) : later();
         } finally {
             if (!wished) {

@@ -17,12 +17,12 @@ class Pieces {
     /// The time for which "sold out" is cached. It is short, because an item may be returned.
     private static final long SOLD_OUT_MS = 500;
 
-    private final Terms terms;
+    private final StockCounter counter;
     private final LockClient node;
     private volatile long soldOutUntilMs;
 
-    Pieces(Terms terms, LockClient node) {
-        this.terms = terms;
+    Pieces(StockCounter counter, LockClient node) {
+        this.counter = counter;
         this.node = node;
     }
 
@@ -36,15 +36,15 @@ class Pieces {
     }
 
     /// @return whether an item was available
-    boolean takeOne() throws InterruptedException {
-        boolean taken = node.take(terms.counter(), -1, 0).isPresent();
+    boolean takeOne(String order) throws InterruptedException {
+        boolean taken = counter.take(order);
         if (!taken) {
             soldOutUntilMs = System.currentTimeMillis() + SOLD_OUT_MS;
         }
         return taken;
     }
 
-    void giveBack() throws InterruptedException {
-        node.take(terms.counter(), 1, 0);
+    void giveBack(String order) throws InterruptedException {
+        counter.giveBack(order);
     }
 }

@@ -85,6 +85,16 @@ public final class SaleDemo implements Callable<Integer> {
             description = "Simulate no buyers, and keep the sale running until Ctrl-C.")
     private boolean keep;
 
+    @Option(
+            names = "--rocketmq",
+            description = "Send orders as RocketMQ transactional messages instead of over AMQP.")
+    private boolean rocketMq;
+
+    @Option(
+            names = "--redis",
+            description = "Count the stock with Lua scripts over the Redis protocol.")
+    private boolean redis;
+
     private SaleDemo() {}
 
     public static void main(String[] arguments) {
@@ -146,12 +156,22 @@ public final class SaleDemo implements Callable<Integer> {
                 directory,
                 node,
                 Map.of(
-                        "sale.product", PRODUCT,
-                        "sale.amount", "" + lamps,
-                        "sale.pay-within-ms", "" + PAY_WITHIN_MS,
-                        "sale.opens-at-ms", "" + NEVER_MS,
-                        "sale.secret", UUID.randomUUID().toString(),
-                        "sale.forgetful", "" + forgetful));
+                        "sale.product",
+                        PRODUCT,
+                        "sale.orders",
+                        rocketMq ? "rocketmq" : "amqp",
+                        "sale.stock",
+                        redis ? "redis" : "counter",
+                        "sale.amount",
+                        "" + lamps,
+                        "sale.pay-within-ms",
+                        "" + PAY_WITHIN_MS,
+                        "sale.opens-at-ms",
+                        "" + NEVER_MS,
+                        "sale.secret",
+                        UUID.randomUUID().toString(),
+                        "sale.forgetful",
+                        "" + forgetful));
     }
 
     private void startServices(ProgressPrinter progress, NodeProcess node, SaleServices services)

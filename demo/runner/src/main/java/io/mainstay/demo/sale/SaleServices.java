@@ -52,6 +52,8 @@ final class SaleServices implements AutoCloseable {
         arguments.add("--sale.transactions=http://127.0.0.1:" + node.dtmPort());
         arguments.add("--spring.rabbitmq.port=" + node.amqpPort());
         arguments.add("--eureka.client.service-url.defaultZone=" + node.eurekaUrl());
+        arguments.add("--sale.name-server=" + node.rocketMqAddress());
+        arguments.add("--sale.redis=redis://127.0.0.1:" + node.redisPort());
         extra.forEach((key, value) -> arguments.add("--" + key + "=" + value));
         NAMES.forEach(name -> ports.put(name, ReservedPorts.reserve()));
     }
@@ -61,13 +63,15 @@ final class SaleServices implements AutoCloseable {
         all.add("--spring.application.name=" + name);
         all.add("--server.port=" + ports.get(name));
         all.addAll(List.of(extra));
+        List<String> flags = new ArrayList<>(FLAGS);
+        flags.add("-Drocketmq.log.root=" + directory);
         running.put(
                 name,
                 JavaProcess.start(
                         new JavaProcess.Command(
                                 name,
                                 java,
-                                FLAGS,
+                                flags,
                                 JavaProcess.classpathOf(target),
                                 "io.mainstay.sale.SaleService",
                                 all,
