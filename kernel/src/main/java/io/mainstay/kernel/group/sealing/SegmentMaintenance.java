@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 /// Thread-safe.
 public final class SegmentMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentMaintenance.class);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int POLLS_PER_CHECK = 10;
 
     /// Segments are compacted while garbage exceeds their size divided by this, plus
     /// [SegmentPolicy#tailBytes]. Payloads that expire in order never get that far.
@@ -90,7 +91,11 @@ public final class SegmentMaintenance {
         steps.pollSync();
         long now = steps.now();
         if (now - pollAt >= 0) {
-            pollAt = now + POLL_NANOS;
+            pollAt =
+                    now
+                            + Math.min(
+                                    MAX_POLL_NANOS,
+                                    steps.policy.checkInterval().toNanos() / POLLS_PER_CHECK);
             refreshReplicas();
             lanes.forEach(Lane::poll);
         }
