@@ -52,10 +52,15 @@ class Orders {
     /// at payment time whether an item is left for them.
     @EventListener(ApplicationReadyEvent.class)
     void goOn() throws InterruptedException {
-        for (String order :
-                jdbc.queryForList("select id from orders where state = 'WISHED'", String.class)) {
-            queue.submit(order);
-        }
+        boolean allSubmitted;
+        do {
+            allSubmitted = true;
+            for (String order :
+                    jdbc.queryForList(
+                            "select id from orders where state = 'WISHED'", String.class)) {
+                allSubmitted &= queue.submit(order);
+            }
+        } while (!allSubmitted);
     }
 
     private static ResponseEntity<Map<String, String>> said(int status, String message) {

@@ -15,11 +15,10 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
@@ -30,7 +29,8 @@ import java.util.List;
 @Component
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "order")
 @ConditionalOnProperty(name = "sale.orders", havingValue = "rocketmq")
-class RocketMqOrderQueue implements OrderQueue, TransactionListener, AutoCloseable {
+class RocketMqOrderQueue
+        implements OrderQueue, TransactionListener, SmartInitializingSingleton, AutoCloseable {
 
     private static final String SUBMITTED = "sale-orders";
     private static final String DUE = "sale-unpaid";
@@ -59,8 +59,17 @@ class RocketMqOrderQueue implements OrderQueue, TransactionListener, AutoCloseab
         producer.start();
     }
 
-    @EventListener(ApplicationReadyEvent.class)
-    void startConsuming() throws MQClientException {
+    /// Runs after the event listeners are registered, and before the web server starts.
+    @Override
+    public void afterSingletonsInstantiated() {
+        try {
+            startConsuming();
+        } catch (MQClientException e) {
+            throw new IllegalStateException("cannot start the consumer", e);
+        }
+    }
+
+    private void startConsuming() throws MQClientException {
         consumer.setPollNameServerInterval(ROUTE_REFRESH_MS);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(SUBMITTED, "*");
@@ -89,7 +98,7 @@ class RocketMqOrderQueue implements OrderQueue, TransactionListener, AutoCloseab
             return producer.sendMessageInTransaction(message(SUBMITTED, order), null)
                             .getLocalTransactionState()
                     == LocalTransactionState.COMMIT_MESSAGE;
-        } catch (MQClientException e) {
+        } catch (MQClientException | IllegalStateException unavailable) {
             return false;
         }
     }
