@@ -49,6 +49,10 @@
     <module>head/http</module>
     <module>head/grpc</module>
     <module>head/amqp</module>
+    <module>head/amqp10</module>
+    <module>head/openwire</module>
+    <module>head/stomp</module>
+    <module>head/mqtt</module>
     <module>head/zookeeper</module>
     <module>head/gateway</module>
     <module>head/rabbitmq</module>
@@ -304,6 +308,10 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp10</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-openwire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-stomp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rabbitmq</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-dtm</artifactId><version>${project.version}</version></dependency>

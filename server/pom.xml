@@ -31,6 +31,10 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-http</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-grpc</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-amqp10</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-openwire</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-stomp</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-mqtt</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-zookeeper</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rabbitmq</artifactId></dependency>
