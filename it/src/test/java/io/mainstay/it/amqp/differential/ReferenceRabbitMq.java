@@ -8,16 +8,22 @@ import io.mainstay.testkit.ReservedPorts;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeoutException;
 
 /// Runs a real RabbitMQ in its own process, from Debian's package or from [#PROGRAM]. If [#ADDRESS]
 /// is set, uses that running broker instead.
-final class ReferenceRabbitMq implements AutoCloseable {
+public final class ReferenceRabbitMq implements AutoCloseable {
 
     /// The system property with the loopback AMQP port of a running RabbitMQ.
     private static final String ADDRESS = "mainstay.it.rabbitmq-port";
@@ -35,6 +41,23 @@ final class ReferenceRabbitMq implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
+    /// A plugin that serves another protocol on a port of its own.
+    public enum Plugin {
+        STOMP("stomp.listeners.tcp.1 = 127.0.0.1:"),
+        MQTT("mqtt.listeners.tcp.1 = 127.0.0.1:"),
+        /// Needs [#STOMP], which would otherwise listen on its default port.
+        WEB_STOMP("web_stomp.tcp.ip = 127.0.0.1\nweb_stomp.tcp.port = "),
+        /// Needs [#MQTT], which would otherwise listen on its default port.
+        WEB_MQTT("web_mqtt.tcp.ip = 127.0.0.1\nweb_mqtt.tcp.port = ");
+
+        private final String portSetting;
+
+        Plugin(String portSetting) {
+            this.portSetting = portSetting;
+        }
+    }
+
+    private final Map<Plugin, Integer> pluginPorts = new EnumMap<>(Plugin.class);
     private final BrokerEndpoint peer;
     private final @Nullable Process process;
 
@@ -48,28 +71,39 @@ final class ReferenceRabbitMq implements AutoCloseable {
         this.environment = environment;
     }
 
-    static boolean isAvailable() {
+    public static boolean isAvailable() {
         return Files.isExecutable(PROGRAM) || Integer.getInteger(ADDRESS, 0) != 0;
     }
 
-    static ReferenceRabbitMq start(Path home) throws IOException {
+    public static ReferenceRabbitMq start(Path home, Plugin... extraPlugins) throws IOException {
         int running = Integer.getInteger(ADDRESS, 0);
-        if (running != 0) {
+        if (running != 0 && extraPlugins.length == 0) {
             return new ReferenceRabbitMq(running, Integer.getInteger(API, 0), null, Map.of());
         }
         int port = ReservedPorts.reserve();
         int apiPort = ReservedPorts.reserve();
         Files.createDirectories(home);
         Path config = home.resolve("rabbitmq.conf");
-        Files.write(
-                config,
-                List.of(
-                        "listeners.tcp.1 = 127.0.0.1:" + port,
-                        "management.tcp.ip = 127.0.0.1",
-                        "management.tcp.port = " + apiPort,
-                        "log.console = true"));
+        List<String> settings =
+                new ArrayList<>(
+                        List.of(
+                                "listeners.tcp.1 = 127.0.0.1:" + port,
+                                "management.tcp.ip = 127.0.0.1",
+                                "management.tcp.port = " + apiPort,
+                                "log.console = true"));
+        Map<Plugin, Integer> pluginPorts = new EnumMap<>(Plugin.class);
+        StringJoiner enabled =
+                new StringJoiner(",", "[", "].")
+                        .add("rabbitmq_consistent_hash_exchange")
+                        .add("rabbitmq_management");
+        for (Plugin plugin : extraPlugins) {
+            pluginPorts.put(plugin, ReservedPorts.reserve());
+            settings.add(plugin.portSetting + pluginPorts.get(plugin));
+            enabled.add("rabbitmq_" + plugin.name().toLowerCase(Locale.ROOT));
+        }
+        Files.write(config, settings);
         Path plugins = home.resolve("plugins");
-        Files.writeString(plugins, "[rabbitmq_consistent_hash_exchange,rabbitmq_management].");
+        Files.writeString(plugins, enabled.toString());
         Map<String, String> environment = new HashMap<>();
         environment.put("PATH", PROGRAM.getParent() + ":" + System.getenv("PATH"));
         environment.put("HOME", home.toString());
@@ -95,6 +129,7 @@ final class ReferenceRabbitMq implements AutoCloseable {
         builder.environment().putAll(environment);
         ReferenceRabbitMq started =
                 new ReferenceRabbitMq(port, apiPort, builder.start(), environment);
+        started.pluginPorts.putAll(pluginPorts);
         try {
             Conditions.await("RabbitMQ", START_TIMEOUT, started::isReady);
             return started;
@@ -106,9 +141,27 @@ final class ReferenceRabbitMq implements AutoCloseable {
 
     private boolean isReady() {
         try (Connection connection = peer.factory().newConnection()) {
+            for (int port : pluginPorts.values()) {
+                new Socket("127.0.0.1", port).close();
+            }
             return connection.isOpen() && peer.call("GET", "overview", "") == 200;
         } catch (Exception notYet) {
             return false;
+        }
+    }
+
+    public int amqpPort() {
+        return peer.factory().getPort();
+    }
+
+    public int port(Plugin plugin) {
+        return pluginPorts.get(plugin);
+    }
+
+    public int majorVersion() throws IOException, TimeoutException {
+        try (Connection connection = peer.factory().newConnection()) {
+            String version = connection.getServerProperties().get("version").toString();
+            return Integer.parseInt(version.substring(0, version.indexOf('.')));
         }
     }
 
