@@ -26,7 +26,7 @@ public final class FieldTableCodec {
     /// @throws FieldTableException if the table is malformed; the position of `source` is then
     ///     undefined
     public static FieldTable decode(ByteBuffer source) throws FieldTableException {
-        return FieldTableReader.readTable(source, 1);
+        return new FieldTableReader(Integer.MAX_VALUE).readTable(source, 1);
     }
 
     /// Skips a length-prefixed table and verifies that [#decode] could read it. Allocates nothing.

@@ -17,9 +17,14 @@ import java.util.Map;
 /// Decodes a [FieldTable].
 final class FieldTableReader {
 
-    private FieldTableReader() {}
+    private final int maxValues;
+    private int valueCount;
 
-    static FieldTable readTable(ByteBuffer source, int level) throws FieldTableException {
+    FieldTableReader(int maxValues) {
+        this.maxValues = maxValues;
+    }
+
+    FieldTable readTable(ByteBuffer source, int level) throws FieldTableException {
         checkNesting(level);
         ByteBuffer inner = readSlice(source, "a field table");
         if (!inner.hasRemaining()) {
@@ -33,7 +38,7 @@ final class FieldTableReader {
         return new FieldTable(values);
     }
 
-    private static List<Object> readArray(ByteBuffer source, int level) throws FieldTableException {
+    List<Object> readArray(ByteBuffer source, int level) throws FieldTableException {
         checkNesting(level);
         ByteBuffer inner = readSlice(source, "an array");
         List<Object> values = new ArrayList<>();
@@ -43,7 +48,10 @@ final class FieldTableReader {
         return List.copyOf(values);
     }
 
-    private static Object readValue(ByteBuffer source, int level) throws FieldTableException {
+    private Object readValue(ByteBuffer source, int level) throws FieldTableException {
+        if (++valueCount > maxValues) {
+            throw new FieldTableException("more than " + maxValues + " values");
+        }
         requireBytes(source, 1, "a field type");
         byte type = source.get();
         return switch (type) {

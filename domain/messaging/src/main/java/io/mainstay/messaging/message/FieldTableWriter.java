@@ -21,6 +21,12 @@ final class FieldTableWriter {
         return Arrays.copyOf(writer.target.array(), writer.target.position());
     }
 
+    static byte[] encode(List<Object> array) {
+        FieldTableWriter writer = new FieldTableWriter();
+        writer.writeArray(array, 1);
+        return Arrays.copyOf(writer.target.array(), writer.target.position());
+    }
+
     private void writeTable(FieldTable table, int level) {
         int start = beginContainer(level);
         for (Map.Entry<String, Object> entry : table.values().entrySet()) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 
 /// The AMQP basic properties of a message, decoded lazily from their encoded bytes.
 ///
@@ -65,6 +66,32 @@ public final class MessageProperties {
                     source.remaining() + " unexpected bytes after the properties");
         }
         return new MessageProperties(slice, starts);
+    }
+
+    /// Joins values that are validly encoded.
+    ///
+    /// @param headers the table that is among the values, which saves decoding it
+    static MessageProperties ofEncoded(Map<Property, byte[]> values, FieldTable headers) {
+        int size = Short.BYTES;
+        for (byte[] value : values.values()) {
+            size += value.length;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(size).position(Short.BYTES);
+        int[] starts = new int[Property.VALUES.length + 1];
+        int flags = 0;
+        for (Property property : Property.VALUES) {
+            starts[property.number()] = bytes.position();
+            byte[] value = values.get(property);
+            if (value != null) {
+                flags |= property.flag();
+                bytes.put(value);
+            }
+        }
+        starts[Property.VALUES.length] = size;
+        MessageProperties joined =
+                new MessageProperties(bytes.putShort(0, (short) flags).flip(), starts);
+        joined.headers = headers;
+        return joined;
     }
 
     /// Parses properties in the format of [#stored], including BCC.
