@@ -20,7 +20,7 @@ public final class ConnectionWindow implements DeliveryWindow {
 
     /// @param onOpened runs on any thread when capacity becomes available after a consumer was
     ///     denied
-    ConnectionWindow(Runnable onOpened) {
+    public ConnectionWindow(Runnable onOpened) {
         this.onOpened = onOpened;
     }
 

@@ -27,6 +27,7 @@ import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.service.QueuePlacer;
@@ -72,6 +73,7 @@ public final class MessagingDomain implements Domain {
     private final TopologyMachine topology;
     private final MessagingService messaging;
     private final MessagingTotals totals;
+    private final LazyWorker fanoutThread;
 
     private MessagingDomain(DomainContext context) {
         this.context = context;
@@ -84,6 +86,7 @@ public final class MessagingDomain implements Domain {
                         context.platform(),
                         Duration.ofMillis(context.settings().number(CONSUMER_TIMEOUT.key())),
                         context.services().find(MessageSpanFactory.class).orElse(null));
+        this.fanoutThread = new LazyWorker(context.platform().threads(), "topic-fanout");
         this.totals = new MessagingTotals(messaging, context.platform().clock());
     }
 
@@ -200,6 +203,10 @@ public final class MessagingDomain implements Domain {
                         services.get(PlacementService.class)::ensureQueueGroups,
                         services.get(GroupDirectory.class)::leader));
         services.register(Messaging.class, messaging);
+        TopicFanout fanout =
+                new TopicFanout(messaging, fanoutThread, context.platform().random().nextLong());
+        services.get(ServiceRuntime.class).every(TopicFanout.CLEANUP_INTERVAL, fanout::cleanUp);
+        services.register(TopicFanout.class, fanout);
         context.services().register(MessagingTotals.class, totals);
         Duration window = Duration.ofSeconds(context.settings().number(BacklogTrend.WINDOW.key()));
         new QueueBacklogCheck(
@@ -279,6 +286,7 @@ public final class MessagingDomain implements Domain {
 
     @Override
     public void close() {
+        fanoutThread.close();
         messaging.close();
     }
 }

@@ -1,0 +1,55 @@
+package io.mainstay.head.tcp;
+
+import io.mainstay.common.setting.Setting;
+import io.netty.util.NetUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Carries a binary protocol over WebSocket. The protocol's handlers read and write plain bytes, and each write becomes one frame.
+///
+/// @param paths the paths that accept an upgrade
+/// @param subprotocols in order of preference; a client may also request none
+/// @param allowedOrigins see [#originsSetting]
+/// @param prefersText whether a write that is valid UTF-8 is sent as a text frame
+public record WebSocketEndpoint(
+        List<String> paths,
+        List<String> subprotocols,
+        List<String> allowedOrigins,
+        int maxFrameBytes,
+        boolean prefersText) {
+    private static final Pattern LOOPBACK_ORIGIN =
+            Pattern.compile("https?://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
+
+    /// Declares the key `<portId>.allowed-origins`.
+    public static Setting originsSetting(String portId) {
+        return Setting.of(
+                Setting.Type.LIST,
+                portId + ".allowed-origins",
+                "",
+                "Origins of the web pages that may connect, such as https://app.example.com, or * for all. Pages on localhost and clients without an Origin header are always allowed.");
+    }
+
+    /// Returns the connection to pass to the server in place of `protocol`.
+    public TcpConnection wrap(TcpConnection protocol) {
+        return new WebSocketConnection(this, protocol);
+    }
+
+    /// Whether a page may connect. A browser would lend any page its address and its client certificate, both of which can log in.
+    ///
+    /// @param host the `Host` header. Some libraries send it as their origin. Under DNS rebinding a hostile page does the same, so a name is trusted only with HTTPS
+    boolean isAllowed(@Nullable String origin, String host) {
+        if (origin == null
+                || LOOPBACK_ORIGIN.matcher(origin).matches()
+                || allowedOrigins.stream()
+                        .anyMatch(each -> each.equals("*") || each.equalsIgnoreCase(origin))) {
+            return true;
+        }
+        boolean isAddress =
+                NetUtil.createByteArrayFromIpAddressString(host.replaceFirst(":\\d+$", "")) != null;
+        return origin.equalsIgnoreCase("https://" + host)
+                || (isAddress && origin.equalsIgnoreCase("http://" + host));
+    }
+}
