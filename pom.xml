@@ -43,6 +43,7 @@
     <module>client/spring-boot3-starter</module>
     <module>head/base</module>
     <module>head/tcp</module>
+    <module>head/messaging</module>
     <module>head/web</module>
     <module>head/rpc</module>
     <module>head/eureka</module>
@@ -300,6 +301,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-messaging</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId><version>${project.version}</version></dependency>

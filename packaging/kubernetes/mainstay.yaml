@@ -50,8 +50,11 @@ spec:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: management, port: 15672, targetPort: management}
     - {name: metrics, port: 15692, targetPort: metrics}
+    - {name: mqtt, port: 1883, targetPort: mqtt}
+    - {name: mqtt-ws, port: 15675, targetPort: mqtt-ws}
     - {name: nacos, port: 8848, targetPort: nacos}
     - {name: nacos-grpc, port: 9848, targetPort: nacos-grpc}
+    - {name: openwire, port: 61616, targetPort: openwire}
     - {name: redis, port: 6379, targetPort: redis}
     - {name: redis-sentinel, port: 26379, targetPort: redis-sentinel}
     - {name: rocketmq, port: 9876, targetPort: rocketmq}
@@ -59,6 +62,8 @@ spec:
     - {name: rocketmq-grpc, port: 8081, targetPort: rocketmq-grpc}
     - {name: seata, port: 8091, targetPort: seata}
     - {name: spring-config, port: 8888, targetPort: spring-config}
+    - {name: stomp, port: 61613, targetPort: stomp}
+    - {name: stomp-ws, port: 15674, targetPort: stomp-ws}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
 ---
 # Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.
@@ -138,8 +143,11 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: management, containerPort: 15672}
             - {name: metrics, containerPort: 15692}
+            - {name: mqtt, containerPort: 1883}
+            - {name: mqtt-ws, containerPort: 15675}
             - {name: nacos, containerPort: 8848}
             - {name: nacos-grpc, containerPort: 9848}
+            - {name: openwire, containerPort: 61616}
             - {name: redis, containerPort: 6379}
             - {name: redis-sentinel, containerPort: 26379}
             - {name: rocketmq, containerPort: 9876}
@@ -147,6 +155,8 @@ spec:
             - {name: rocketmq-grpc, containerPort: 8081}
             - {name: seata, containerPort: 8091}
             - {name: spring-config, containerPort: 8888}
+            - {name: stomp, containerPort: 61613}
+            - {name: stomp-ws, containerPort: 15674}
             - {name: zookeeper, containerPort: 2181}
             - {name: peer, containerPort: 7000}
           # Allows 30 minutes for replaying the journal and waiting for the other nodes.

@@ -65,7 +65,10 @@ export type Protocol =
   | "redis"
   | "spring-config"
   | "apollo"
-  | "rocketmq";
+  | "rocketmq"
+  | "openwire"
+  | "stomp"
+  | "mqtt";
 /**
  * An instance, with the fields of its registration that lists and events omit.
  */

@@ -25,6 +25,11 @@ dtm: 36789
 dtm-grpc: 36790
 redis: 6379
 redis-sentinel: 26379
+openwire: 61616
+stomp: 61613
+stomp-ws: 15674
+mqtt: 1883
+mqtt-ws: 15675
 seata: 8091
 nacos: 8848
 nacos-grpc: 9848

@@ -52,7 +52,8 @@ final class DependencyRules {
                     "protocol");
 
     /// The packages that every head may depend on.
-    private static final Set<String> SHARED_BY_HEADS = Set.of("base", "rpc", "tcp", "web");
+    private static final Set<String> SHARED_BY_HEADS =
+            Set.of("base", "messaging", "rpc", "tcp", "web");
 
     /// The subpackages of a domain that only compute, without I/O.
     private static final Set<String> PURE = Set.of("state", "command", "view", "rules");

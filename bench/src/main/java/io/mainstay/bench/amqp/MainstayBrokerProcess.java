@@ -75,6 +75,11 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
                         "rocketmq",
                         "redis",
                         "redis-sentinel",
+                        "openwire",
+                        "stomp",
+                        "stomp-ws",
+                        "mqtt",
+                        "mqtt-ws",
                         "seata")) {
             command.addAll(List.of("-X", listener + ".port=0"));
         }

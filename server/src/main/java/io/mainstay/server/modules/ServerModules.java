@@ -15,13 +15,16 @@ import io.mainstay.head.gateway.GatewayHeadFactory;
 import io.mainstay.head.grpc.GrpcHeadFactory;
 import io.mainstay.head.http.HttpHeadFactory;
 import io.mainstay.head.kafka.KafkaHeadFactory;
+import io.mainstay.head.mqtt.MqttHeadFactory;
 import io.mainstay.head.nacos.NacosHeadFactory;
+import io.mainstay.head.openwire.OpenWireHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitHeadFactory;
 import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
 import io.mainstay.head.redis.RedisHeadFactory;
 import io.mainstay.head.rocketmq.RocketMqHeadFactory;
 import io.mainstay.head.rocketmq.grpc.RocketMqGrpcHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
+import io.mainstay.head.stomp.StompHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.keyspace.service.KeyspaceDomain;
@@ -62,6 +65,9 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new SpringConfigHeadFactory(),
                             new ApolloHeadFactory(),
                             new AmqpHeadFactory(),
+                            new OpenWireHeadFactory(),
+                            new StompHeadFactory(),
+                            new MqttHeadFactory(),
                             new GatewayHeadFactory(),
                             new RabbitHeadFactory(),
                             new RabbitMetricsHeadFactory(),

@@ -13,6 +13,7 @@ public enum ClientProtocol implements NumberedEnum {
     EUREKA(2),
     /// The registry's streaming protocol.
     GRPC(3),
+    /// AMQP 0-9-1 and 1.0.
     AMQP(4),
     /// RabbitMQ's management API.
     RABBITMQ(5),
@@ -30,7 +31,13 @@ public enum ClientProtocol implements NumberedEnum {
     SPRING_CONFIG(12),
     APOLLO(13),
     /// RocketMQ's remoting protocol.
-    ROCKETMQ(14);
+    ROCKETMQ(14),
+    /// ActiveMQ's protocol for JMS.
+    OPENWIRE(18),
+    /// Over TCP and WebSocket.
+    STOMP(19),
+    /// Over TCP and WebSocket.
+    MQTT(20);
 
     private final int number;
 

@@ -30,8 +30,8 @@ public record NetworkRule(ClientProtocol protocol, String network, Role role, St
     /// Returns the roles that a rule can give. An ADMIN always needs credentials.
     public static List<Role> rolesFor(ClientProtocol protocol) {
         return switch (protocol) {
-            // AMQP has no read-only access, because consuming removes messages.
-            case AMQP -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
+            // Messaging has no read-only access, because consuming removes messages.
+            case AMQP, OPENWIRE, STOMP, MQTT -> List.of(Role.OPERATOR, Role.SERVICE, Role.CLIENT);
             case SEATA, SPRING_CONFIG, APOLLO -> List.of(Role.OPERATOR, Role.SERVICE);
             case RABBITMQ, RABBITMQ_METRICS -> List.of(Role.OPERATOR, Role.VIEWER);
             case HTTP, EUREKA, GRPC, KAFKA, ROCKETMQ, ZOOKEEPER, DTM, NACOS, REDIS ->

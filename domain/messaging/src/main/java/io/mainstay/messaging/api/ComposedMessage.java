@@ -33,7 +33,7 @@ public record ComposedMessage(
 
     @Override
     public ByteBuffer properties() {
-        return decodedProperties.bytes();
+        return decodedProperties.stored();
     }
 
     @Override

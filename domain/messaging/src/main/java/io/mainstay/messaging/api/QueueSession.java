@@ -160,7 +160,11 @@ public interface QueueSession extends AutoCloseable {
             int prefetch,
             int priority,
             @Nullable DeliveryWindow window,
-            StreamOffset offset) {}
+            StreamOffset offset) {
+        public ConsumerSpec withWindow(DeliveryWindow other) {
+            return new ConsumerSpec(tag, autoAck, exclusive, prefetch, priority, other, offset);
+        }
+    }
 
     /// The start position in a stream.
     sealed interface StreamOffset {

@@ -13,6 +13,15 @@ import java.util.Map;
 /// connection or channel opens or closes.
 public final class ClientQuotas {
 
+    /// Maximum number of publishes and settlements in a transaction.
+    public static final int TRANSACTION_ITEMS = 65_536;
+
+    public static final long MAX_PENDING_BYTES = 16L << 20;
+    private static final long MIN_PENDING_BYTES = 64 << 10;
+
+    /// Maximum size of the pending publishes of all connections: one eighth of the heap.
+    private static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
     /// The heap that one unacked delivery uses.
     private static final int UNACKED_ENTRY_BYTES = 128;
 
@@ -24,7 +33,7 @@ public final class ClientQuotas {
     private final Map<String, Integer> byVhost = new HashMap<>();
     private final Map<String, Integer> byUser = new HashMap<>();
     private final Map<String, Integer> channelsByUser = new HashMap<>();
-    private int connections;
+    private volatile int connections;
 
     /// @param maxConnections the connection limit of the node
     public ClientQuotas(int maxConnections) {
@@ -59,14 +68,14 @@ public final class ClientQuotas {
                     user,
                     userLimit);
         }
-        connections++;
+        connections = connections + 1;
         add(byVhost, vhost.name(), 1);
         add(byUser, user, 1);
     }
 
     /// Releases a connection. Its channels are released separately.
     synchronized void releaseConnection(String user, String vhost) {
-        connections--;
+        connections = connections - 1;
         add(byVhost, vhost, -1);
         add(byUser, user, -1);
     }
@@ -106,5 +115,16 @@ public final class ClientQuotas {
 
     NodeUnackedLimit unackedLimit() {
         return unackedLimit;
+    }
+
+    public int maxConnections() {
+        return maxConnections;
+    }
+
+    /// Whether a connection with this size of pending publishes must stop reading. With many connections, each gets a share of the node's limit.
+    public boolean exceedsPendingLimit(long bytes) {
+        return bytes > MIN_PENDING_BYTES
+                && (bytes > MAX_PENDING_BYTES
+                        || bytes > NODE_MAX_PENDING_BYTES / Math.max(1, connections));
     }
 }

@@ -29,4 +29,10 @@ public interface ClientUser {
 
     /// Writes a missing permission to the audit log.
     void auditDenial(String access);
+
+    /// Returns the user's home namespace, or `null` if it has changed since the login.
+    @Nullable String home();
+
+    /// Whether the user may publish with another user's `user_id`.
+    boolean canImpersonate();
 }

@@ -70,6 +70,11 @@ public final class ConnectionWindow implements DeliveryWindow {
         onWritten(cost(bytes));
     }
 
+    /// Counts output beyond the [#cost] that a delivery has acquired, such as its properties.
+    void add(int bytes) {
+        used.addAndGet(bytes);
+    }
+
     /// Releases the [#cost] of deliveries that have been written.
     public void onWritten(long cost) {
         if (used.addAndGet(-cost) < MAX_BYTES / 2 && hasWaiters.compareAndSet(true, false)) {

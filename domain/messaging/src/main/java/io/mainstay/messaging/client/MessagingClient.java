@@ -1,15 +1,23 @@
 package io.mainstay.messaging.client;
 
-import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /// One client's connection to a virtual host, in any protocol. It holds a slot of the connection
 /// limits, and owns a queue session and exclusive queues. Publishes and deliveries use the
@@ -22,40 +30,46 @@ public final class MessagingClient<E extends Exception> {
     /// @param name for logs
     public record Identity(String id, String name, ClientUser user, String vhost) {}
 
-    private final Messaging messaging;
-    private final ClientQuotas quotas;
+    private static final Logger LOG = LoggerFactory.getLogger(MessagingClient.class);
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final ClientServices services;
+    private final Executor eventLoop;
+    private final Runnable onWindowOpened;
     private final Identity identity;
     private final ClientErrors<E> errors;
     private final ClientPermissions<E> permissions;
-    private final QueueSession session;
-    private final ConnectionWindow window;
+
+    // Created on first use, so that an idle connection stays small.
+    private @Nullable QueueSession session;
+    private @Nullable ConnectionWindow window;
+
+    private boolean closed;
 
     /// Opens the connection.
     ///
     /// @param onWindowOpened runs on any thread when consumers that were denied capacity may retry
     /// @throws E if the user may not open the virtual host, or a limit is reached
     public MessagingClient(
-            Messaging messaging,
-            ClientQuotas quotas,
+            ClientServices services,
             Identity identity,
             ClientErrors<E> errors,
             Executor eventLoop,
             Runnable onWindowOpened)
             throws E {
-        this.messaging = messaging;
-        this.quotas = quotas;
+        this.services = services;
+        this.eventLoop = eventLoop;
+        this.onWindowOpened = onWindowOpened;
         this.identity = identity;
         this.errors = errors;
         admit();
         this.permissions =
                 new ClientPermissions<>(
-                        messaging.topology(), identity.user, identity.vhost, errors);
-        this.session = messaging.openSession(eventLoop, identity.name);
-        this.window = new ConnectionWindow(onWindowOpened);
+                        services.messaging().topology(), identity.user, identity.vhost, errors);
     }
 
     private void admit() throws E {
-        TopologyView view = messaging.topology().view();
+        TopologyView view = services.messaging().topology().view();
         VhostView vhost = view.vhost(identity.vhost);
         if (vhost == null) {
             throw errors.create(
@@ -68,7 +82,7 @@ public final class MessagingClient<E extends Exception> {
                     "access to vhost '%s' refused for user '%s'"
                             .formatted(identity.vhost, identity.user.name()));
         }
-        quotas.acquireConnection(identity.user.name(), vhost, view, errors);
+        services.quotas().acquireConnection(identity.user.name(), vhost, view, errors);
     }
 
     public ClientPermissions<E> permissions() {
@@ -76,10 +90,16 @@ public final class MessagingClient<E extends Exception> {
     }
 
     public QueueSession session() {
+        if (session == null) {
+            session = services.messaging().openSession(eventLoop, identity.name);
+        }
         return session;
     }
 
     public ConnectionWindow window() {
+        if (window == null) {
+            window = new ConnectionWindow(onWindowOpened);
+        }
         return window;
     }
 
@@ -87,17 +107,19 @@ public final class MessagingClient<E extends Exception> {
     ///
     /// @throws E if the user's limit is reached
     public void acquireChannel() throws E {
-        quotas.acquireChannel(identity.user.name(), messaging.topology().view(), errors);
-        messaging.traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
+        services.quotas()
+                .acquireChannel(
+                        identity.user.name(), services.messaging().topology().view(), errors);
+        services.messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
     }
 
     public void releaseChannel() {
-        quotas.releaseChannel(identity.user.name());
+        services.quotas().releaseChannel(identity.user.name());
     }
 
     /// Creates the limit on a channel's unacked deliveries. Close it with the channel.
     public ChannelWindow newChannelWindow() {
-        return new ChannelWindow(window, quotas.unackedLimit());
+        return new ChannelWindow(window(), services.quotas().unackedLimit());
     }
 
     /// @throws E if the queue is exclusive to another connection
@@ -109,18 +131,154 @@ public final class MessagingClient<E extends Exception> {
         }
     }
 
+    ClientServices services() {
+        return services;
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    ClientErrors<E> errors() {
+        return errors;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    public PublishRules<E> newPublishRules() {
+        return new PublishRules<>(this);
+    }
+
+    /// Returns the current view of the virtual host.
+    ///
+    /// @throws E if it was deleted
+    public VhostView vhost() throws E {
+        VhostView current = services.messaging().topology().view().vhost(identity.vhost);
+        if (current == null) {
+            throw errors.create(
+                    ClientErrors.Kind.FORCED, "vhost '%s' is deleted".formatted(identity.vhost));
+        }
+        return current;
+    }
+
+    /// Returns the queue if it exists and is not exclusive to another connection.
+    public QueueView requireAccessibleQueue(String name) throws E {
+        QueueView queue = requireQueue(vhost(), name);
+        checkOwner(queue);
+        return queue;
+    }
+
+    QueueView requireQueue(VhostView vhost, String name) throws E {
+        QueueView queue = vhost.queue(name);
+        if (queue == null) {
+            throw errors.create(
+                    ClientErrors.Kind.NOT_FOUND,
+                    "no queue '%s' in vhost '%s'".formatted(name, vhost.name()));
+        }
+        return queue;
+    }
+
+    public ExchangeView requireExchange(VhostView vhost, String name) throws E {
+        ExchangeView exchange = vhost.exchange(name);
+        if (exchange == null) {
+            throw errors.create(
+                    ClientErrors.Kind.NOT_FOUND,
+                    "no exchange '%s' in vhost '%s'".formatted(name, vhost.name()));
+        }
+        return exchange;
+    }
+
+    /// Returns the namespace of the user's locks and half messages.
+    String requireHome() throws E {
+        String home = identity.user.home();
+        if (home == null) {
+            throw errors.create(
+                    ClientErrors.Kind.ACCESS_REFUSED,
+                    "the home namespace of user '%s' has changed: open a new connection"
+                            .formatted(identity.user.name()));
+        }
+        return home;
+    }
+
+    /// Proposes a change that [TopologyAuthorizer] has passed. An unknown outcome is retried, which is safe for every change. Retries stop at [#close], so that the deletion of the exclusive queues remains the connection's last change.
+    ///
+    /// @param done runs once, on the event loop, even after the connection has closed
+    public void change(TopologyChange change, Consumer<TopologyOutcome> done) {
+        change(change, MAX_ATTEMPTS, done);
+    }
+
+    private void change(TopologyChange change, int attemptsLeft, Consumer<TopologyOutcome> done) {
+        services.messaging()
+                .topology()
+                .change(change)
+                .whenComplete(
+                        (outcome, error) ->
+                                runOnEventLoop(
+                                        () ->
+                                                onChangeCompleted(
+                                                        change,
+                                                        attemptsLeft,
+                                                        outcome,
+                                                        error,
+                                                        done)));
+    }
+
+    private void onChangeCompleted(
+            TopologyChange change,
+            int attemptsLeft,
+            @Nullable TopologyOutcome outcome,
+            @Nullable Throwable error,
+            Consumer<TopologyOutcome> done) {
+        if (error != null || outcome == null) {
+            LOG.error("Topology change {} failed", change, error);
+            done.accept(new TopologyOutcome.Unknown("see the node's log"));
+        } else if (outcome instanceof TopologyOutcome.Unknown && attemptsLeft > 1 && !closed) {
+            change(change, attemptsLeft - 1, done);
+        } else {
+            done.accept(outcome);
+        }
+    }
+
+    /// Runs `done` on the event loop once this node reflects the changes made on other nodes, if that can be determined.
+    public void refresh(Runnable done) {
+        var _ =
+                services.messaging()
+                        .topology()
+                        .awaitLatest()
+                        .whenComplete((_, _) -> runOnEventLoop(done));
+    }
+
+    /// Thread-safe.
+    void runOnEventLoop(Runnable action) {
+        try {
+            eventLoop.execute(action);
+        } catch (RejectedExecutionException e) {
+            LOG.debug(
+                    "Dropped a task for connection {}: its event loop has shut down",
+                    identity.name);
+        }
+    }
+
     /// Cancels consumers, requeues unacked messages and deletes exclusive queues. Call it once, after
     /// the connection's last topology change.
     ///
-    /// @param done runs afterwards, on any thread
+    /// @param done runs afterwards, on the event loop
     public void close(Runnable done) {
-        quotas.releaseConnection(identity.user.name(), identity.vhost);
-        session.flush();
+        services.quotas().releaseConnection(identity.user.name(), identity.vhost);
+        closed = true;
         CompletableFuture<Void> requeued = new CompletableFuture<>();
-        session.close(() -> requeued.complete(null));
+        if (session == null) {
+            requeued.complete(null);
+        } else {
+            session.flush();
+            session.close(() -> requeued.complete(null));
+        }
         var _ =
                 CompletableFuture.allOf(
-                                requeued, messaging.topology().onConnectionClosed(identity.id))
-                        .whenComplete((_, _) -> done.run());
+                                requeued,
+                                services.messaging().topology().onConnectionClosed(identity.id))
+                        .whenComplete((_, _) -> runOnEventLoop(done));
     }
 }

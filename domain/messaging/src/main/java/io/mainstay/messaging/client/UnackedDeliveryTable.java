@@ -22,12 +22,12 @@ public final class UnackedDeliveryTable {
     /// An empty table with a larger capacity is shrunk.
     private static final int MAX_EMPTY_CAPACITY = 4096;
 
-    private long[] tags = new long[INITIAL_CAPACITY];
+    private long[] tags = new long[2];
 
     /// A `null` element marks a settled entry.
-    private @Nullable Object[] sources = new Object[INITIAL_CAPACITY];
+    private @Nullable Object[] sources = new Object[2];
 
-    private long[] sequences = new long[INITIAL_CAPACITY];
+    private long[] sequences = new long[2];
 
     /// The index of the first unsettled entry, or `end` if there is none.
     private int first;

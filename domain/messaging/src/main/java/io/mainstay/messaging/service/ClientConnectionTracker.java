@@ -34,6 +34,8 @@ final class ClientConnectionTracker implements ClientConnections {
     /// The permissions of the last view. Views share them until they change.
     private Collection<TopologyView.PermissionView> permissions = List.of();
 
+    private Collection<TopologyView.TopicPermissionView> topicPermissions = List.of();
+
     /// The connections of other nodes; `null` on a single node.
     private volatile @Nullable RemoteClientConnections remote;
 
@@ -77,10 +79,12 @@ final class ClientConnectionTracker implements ClientConnections {
                 }
             }
         }
-        if (!permissions.equals(view.permissions())) {
+        if (!permissions.equals(view.permissions())
+                || !topicPermissions.equals(view.topicPermissions())) {
             byId.values().forEach(tracked -> tracked.connection.recheckPermissions());
         }
         permissions = view.permissions();
+        topicPermissions = view.topicPermissions();
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.DeliverySpans;
+import io.mainstay.messaging.client.SingleWriterCounter;
 import io.mainstay.messaging.client.UnackedDeliveryTable;
 
 import org.jspecify.annotations.Nullable;
@@ -105,7 +107,7 @@ final class AmqpAckHandler {
         requeueAll();
         QueueView stream = nackedStream;
         if (stream != null && channel.connection().vhost().queue(stream.name()) != null) {
-            throw AmqpResourceNames.unsupportedByStreams("basic.recover", stream);
+            throw AmqpErrors.INSTANCE.unsupportedByStreams("basic.recover", stream);
         }
         if (sendOk) {
             channel.out().emptyMethod(channel.number(), MethodId.BASIC_RECOVER_OK);

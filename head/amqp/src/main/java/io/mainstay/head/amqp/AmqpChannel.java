@@ -128,7 +128,7 @@ final class AmqpChannel {
         if (error.unknownLocally() && method != null && !topologyRefreshed) {
             topologyRefreshed = true;
             pause();
-            connection.topology().refresh(() -> resumeWith(id, method, AmqpChannel.this::execute));
+            connection.client().refresh(() -> resumeWith(id, method, AmqpChannel.this::execute));
             return;
         }
         if (!error.isHeldByOther() || method == null || retries == AmqpLimits.MAX_RETRIES) {
@@ -288,17 +288,17 @@ final class AmqpChannel {
         }
     }
 
-    /// Applies a topology change. Later methods wait until it completes.
+    /// Authorizes and applies a topology change. Later methods wait until it completes.
     ///
     /// @param id the id of the requesting method
     void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then)
             throws AmqpException {
-        connection.permissions().checkTopicRoutes(change);
+        TopologyChange authorized = connection.authorizer().authorize(change);
         pause();
         connection
-                .topology()
+                .client()
                 .change(
-                        change,
+                        authorized,
                         outcome -> resumeWith(id, outcome, it -> onTopologyChanged(it, then)));
     }
 
@@ -307,7 +307,7 @@ final class AmqpChannel {
         switch (outcome) {
             case TopologyOutcome.Done done -> then.accept(done);
             case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
-                    throw AmqpTopologyCalls.toAmqpException(reason, message);
+                    throw AmqpErrors.toAmqpException(reason, message);
             case TopologyOutcome.Unknown(String message) ->
                     throw new AmqpException(ReplyCode.INTERNAL_ERROR, message);
         }

@@ -13,6 +13,7 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.messaging.client.SingleWriterCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -494,7 +495,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                 .executor()
                 .schedule(
                         () ->
-                                shared.cleanupTracker()
+                                shared.listener()
+                                        .cleanupTracker()
                                         .awaitCleanup(
                                                 transport().context().executor(),
                                                 () -> runOnEventLoop(action)),

@@ -14,7 +14,12 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ChannelWindow;
+import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientPermissions;
+import io.mainstay.messaging.client.ConsumerArguments;
+import io.mainstay.messaging.client.DeliveryProperties;
+import io.mainstay.messaging.client.DirectReplyRouter;
+import io.mainstay.messaging.client.SingleWriterCounter;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.platform.Secrets;
 
@@ -31,6 +36,8 @@ import java.util.Map;
 final class AmqpConsumeHandler {
 
     private static final String GENERATED_TAG_PREFIX = "amq.ctag-";
+    private static final ConsumerArguments<AmqpException> ARGUMENTS =
+            new ConsumerArguments<>(AmqpErrors.INSTANCE);
 
     private final AmqpChannel channel;
     private final QueueMethods queues;
@@ -89,11 +96,11 @@ final class AmqpConsumeHandler {
             return;
         }
         channel.connection().permissions().checkQueue(Operation.READ, name);
-        QueueView queue = queues.requireAccessibleQueue(name);
+        QueueView queue = channel.connection().client().requireAccessibleQueue(name);
         channel.connection().permissions().checkTopicStream(queue);
-        int priority = ConsumerArguments.priority(queue, consume.arguments());
-        ConsumerArguments.checkFailover(queue, consume.arguments());
-        ConsumerArguments.checkStream(queue, consume.noAck(), prefetch, consume.arguments());
+        int priority = ARGUMENTS.priority(queue, consume.arguments());
+        ARGUMENTS.checkFailover(queue, consume.arguments());
+        ARGUMENTS.checkStream(queue, consume.noAck(), prefetch, consume.arguments());
         ChannelWindow.ConsumerShare share = window.newShare();
         ConsumerSpec spec =
                 new ConsumerSpec(
@@ -103,10 +110,10 @@ final class AmqpConsumeHandler {
                         consume.noAck() ? 0 : prefetch,
                         priority,
                         consume.noAck() ? window.autoAckWindow() : share,
-                        ConsumerArguments.offset(
+                        ARGUMENTS.offset(
                                 queue,
                                 consume.arguments(),
-                                channel.connection().shared().clock().wallMs()));
+                                channel.connection().shared().listener().clock().wallMs()));
         ChannelConsumer consumer =
                 new ChannelConsumer(
                         channel,
@@ -181,15 +188,15 @@ final class AmqpConsumeHandler {
     void get(AmqpMethod.BasicGet get) throws AmqpException {
         String name = queues.resolveName(get.queue());
         channel.connection().permissions().checkQueue(Operation.READ, name);
-        QueueView queue = queues.requireAccessibleQueue(name);
+        QueueView queue = channel.connection().client().requireAccessibleQueue(name);
         if (queue.type() == QueueView.Type.STREAM) {
-            throw AmqpResourceNames.unsupportedByStreams("basic.get", queue);
+            throw AmqpErrors.INSTANCE.unsupportedByStreams("basic.get", queue);
         }
         if (queue.type() == QueueView.Type.QUORUM && queue.settings().singleActiveConsumer()) {
             throw new AmqpException(
                     ReplyCode.RESOURCE_LOCKED,
                     "cannot obtain access to locked %s. basic.get operations are not supported by quorum queues with single active consumer"
-                            .formatted(AmqpResourceNames.describe(queue)));
+                            .formatted(ClientErrors.describe(queue)));
         }
         channel.pause();
         channel.connection()
@@ -238,7 +245,7 @@ final class AmqpConsumeHandler {
             }
             case GetOutcome.Empty _ -> channel.out().basicGetEmpty(channel.number());
             case GetOutcome.Failed(Reason reason, String message) ->
-                    throw AmqpTopologyCalls.toAmqpException(reason, message);
+                    throw AmqpErrors.toAmqpException(reason, message);
         }
     }
 

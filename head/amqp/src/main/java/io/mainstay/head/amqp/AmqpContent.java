@@ -8,13 +8,11 @@ import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.PublishId;
-import io.mainstay.messaging.message.StoredMessage;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -161,19 +159,6 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         ByteBuffer copy = ByteBuffer.allocate(bodyBytes);
         copyBody(copy);
         return copy.flip();
-    }
-
-    /// Copies the whole message into the queue storage format. The caller may keep the result.
-    StoredMessage toStoredMessage() {
-        byte[] exchange = exchange().getBytes(StandardCharsets.UTF_8);
-        byte[] key = routingKey().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer head = properties.stored();
-        ByteBuffer bytes =
-                ByteBuffer.allocate(
-                        StoredMessage.bytes(exchange, key, head.remaining(), bodyBytes));
-        StoredMessage.writePrefix(bytes, exchange, key, head);
-        copyBody(bytes);
-        return new StoredMessage(bytes.flip());
     }
 
     @Override

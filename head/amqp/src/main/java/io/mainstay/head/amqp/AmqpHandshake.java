@@ -7,7 +7,8 @@ import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.CertificateName;
-import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.messaging.MessagingLogin;
+import io.mainstay.head.messaging.MessagingUser;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.message.FieldTable;
 import io.netty.buffer.ByteBuf;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -121,15 +121,9 @@ final class AmqpHandshake {
 
     private AmqpLogin createLogin() {
         Channel channel = connection.transport().context().channel();
-        boolean loopback =
-                channel.remoteAddress() instanceof InetSocketAddress address
-                        && address.getAddress().isLoopbackAddress();
         return new AmqpLogin(
-                shared.authenticator(),
-                shared.config().loopbackUsers(),
-                loopback,
-                certificateName(channel),
-                new ClientLogin(shared.authenticator(), channel.remoteAddress(), null));
+                shared.listener().newLogin(channel.remoteAddress(), null),
+                certificateName(channel));
     }
 
     /// Returns the user name in the client certificate that TLS verified, or `null` if there is
@@ -173,12 +167,12 @@ final class AmqpHandshake {
                 outcome -> connection.runOnEventLoop(() -> onLoginResult(outcome)));
     }
 
-    private void onLoginResult(AmqpLogin.Outcome outcome) {
+    private void onLoginResult(MessagingLogin.Outcome outcome) {
         if (step != Step.CHECKING) {
             return;
         }
         switch (outcome) {
-            case AmqpLogin.Outcome.Granted(Principal granted) -> {
+            case MessagingLogin.Outcome.Granted(Principal granted) -> {
                 user = granted;
                 step = Step.TUNE_OK;
                 connection
@@ -189,7 +183,7 @@ final class AmqpHandshake {
                                 AmqpLimits.FRAME_MAX,
                                 AmqpLimits.HEARTBEAT_SECONDS);
             }
-            case AmqpLogin.Outcome.Rejected(String reason) -> rejectLogin(reason);
+            case MessagingLogin.Outcome.Rejected(String reason) -> rejectLogin(reason);
         }
         connection.scheduleIteration();
     }
@@ -266,7 +260,7 @@ final class AmqpHandshake {
     }
 
     private void tryOpen(String vhost) throws AmqpException {
-        AmqpUser current = new AmqpUser(shared.authenticator(), user, vhost);
+        MessagingUser current = new MessagingUser(shared.listener().authenticator(), user, vhost);
         Peer peer =
                 new Peer(
                         user.name(),
@@ -275,7 +269,7 @@ final class AmqpHandshake {
                         tls,
                         clientProperties,
                         tuning,
-                        shared.clock().wallMs());
+                        shared.listener().clock().wallMs());
         connection.onOpened(new AmqpOpenConnection(connection, shared, peer, current, login()));
         // The connection is now registered, so deleting the user or the virtual host closes it. A
         // deletion just before the registration would go unnoticed, so check again.

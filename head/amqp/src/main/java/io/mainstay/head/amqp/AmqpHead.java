@@ -1,20 +1,19 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.common.FencingTokenValidator;
-import io.mainstay.common.backup.CommitGate;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.mainstay.head.messaging.ConnectionCleanupTracker;
+import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.PublishAlarm;
-import io.mainstay.messaging.client.ClientQuotas;
+import io.mainstay.messaging.client.ClientServices;
 import io.mainstay.platform.Platform;
 
 import java.time.Duration;
@@ -41,14 +40,27 @@ public final class AmqpHead implements Head {
             throws PortUnavailableException {
         return start(
                 config,
-                messaging,
-                authenticator,
-                platform,
-                PublishAlarm.never(),
-                FencingTokenValidator.NONE,
-                HalfMessageStore.NONE,
-                new CommitGate(),
+                standaloneListener(config, messaging, authenticator, platform),
                 ProtocolTraffic.untracked("amqp"));
+    }
+
+    static MessagingListener standaloneListener(
+            AmqpHeadConfig config,
+            Messaging messaging,
+            Authenticator authenticator,
+            Platform platform) {
+        return new MessagingListener(
+                ClientProtocol.AMQP,
+                ClientServices.standalone(
+                        messaging,
+                        config.maxConnections(),
+                        config.messageMaxBytes(),
+                        config.transactionMaxBytes()),
+                new ConnectionCleanupTracker(),
+                authenticator,
+                config.loopbackUsers(),
+                platform.clock(),
+                config.nodeName());
     }
 
     /// Starts the listener and returns once it accepts clients.
@@ -56,38 +68,12 @@ public final class AmqpHead implements Head {
     /// @throws PortUnavailableException with a user-facing message, if a port is unavailable or the
     ///     certificate or key is unusable
     public static AmqpHead start(
-            AmqpHeadConfig config,
-            Messaging messaging,
-            Authenticator authenticator,
-            Platform platform,
-            PublishAlarm alarm,
-            FencingTokenValidator fences,
-            HalfMessageStore heldMessages,
-            CommitGate commits,
-            ProtocolTraffic traffic)
+            AmqpHeadConfig config, MessagingListener listener, ProtocolTraffic traffic)
             throws PortUnavailableException {
         // No idle timeout: heartbeats and the handshake timeout close idle sockets.
         TcpServer<AmqpConnection> server =
-                new TcpServer<>(
-                        traffic,
-                        new TcpLimits(
-                                config.maxConnections() + AmqpLimits.SPARE_SOCKETS, Duration.ZERO));
-        DirectReplyRouter replies = new DirectReplyRouter(messaging.replyForwarder());
-        messaging.replyForwarder().registerReceiver(replies);
-        AmqpSharedState shared =
-                new AmqpSharedState(
-                        config,
-                        messaging,
-                        authenticator,
-                        platform.clock(),
-                        alarm,
-                        replies,
-                        server::connectionCount,
-                        new ClientQuotas(config.maxConnections()),
-                        new ConnectionCleanupTracker(),
-                        fences,
-                        heldMessages,
-                        commits);
+                new TcpServer<>(traffic, new TcpLimits(listener.maxSockets(), Duration.ZERO));
+        AmqpSharedState shared = new AmqpSharedState(config, listener);
         AmqpHead head = new AmqpHead(server);
         boolean started = false;
         try {
@@ -108,7 +94,9 @@ public final class AmqpHead implements Head {
                 head.close();
             }
         }
-        alarm.addListener(() -> server.forEachConnection(AmqpConnection::onAlarmChanged));
+        listener.services()
+                .alarm()
+                .addListener(() -> server.forEachConnection(AmqpConnection::onAlarmChanged));
         return head;
     }
 

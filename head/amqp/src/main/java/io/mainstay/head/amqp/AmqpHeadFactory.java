@@ -3,6 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.NodeServices;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
@@ -17,9 +18,14 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsSettings;
+import io.mainstay.head.messaging.ConnectionCleanupTracker;
+import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.client.ClientQuotas;
+import io.mainstay.messaging.client.ClientServices;
+import io.mainstay.messaging.client.DirectReplyRouter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -71,14 +77,14 @@ public final class AmqpHeadFactory implements HeadFactory {
                         "bytes",
                         1_024,
                         128 << 20,
-                        "Maximum message body size. Larger messages are rejected with 406."),
+                        "Maximum message body size over AMQP, OpenWire, STOMP and MQTT. AMQP 0-9-1 rejects larger messages with 406."),
                 Setting.number(
                         "amqp.max-connections",
                         "50000",
                         "connections",
                         1,
                         1_000_000,
-                        "Maximum number of AMQP connections, plaintext and TLS combined. Further connections are rejected with 530."),
+                        "Maximum number of AMQP, OpenWire, STOMP and MQTT connections combined. AMQP 0-9-1 rejects further connections with 530."),
                 Setting.number(
                         "amqp.channel-max",
                         "2047",
@@ -97,7 +103,7 @@ public final class AmqpHeadFactory implements HeadFactory {
                         Type.LIST,
                         "amqp.loopback-users",
                         "guest",
-                        "Users that may connect over AMQP from localhost only. The default is guest, whose password is well known. Other ports always restrict guest to localhost. While no users exist, all remote clients are rejected."));
+                        "Users that may connect over AMQP, OpenWire, STOMP and MQTT from localhost only. The default is guest, whose password is well known. Other ports always restrict guest to localhost. While no users exist, all remote clients are rejected."));
     }
 
     @Override
@@ -110,11 +116,36 @@ public final class AmqpHeadFactory implements HeadFactory {
                 : List.of();
     }
 
+    /// Registers the state that all messaging protocols share, since its limits are `amqp.*` settings.
     @Override
     public void prepare(HeadContext context) {
-        DeletedUserDisconnector.watch(
-                context.services().get(AccessControl.class),
-                context.services().get(Messaging.class).clients());
+        NodeServices services = context.services();
+        SettingValues values = context.settings();
+        Messaging messaging = services.get(Messaging.class);
+        DeletedUserDisconnector.watch(services.get(AccessControl.class), messaging.clients());
+        ClientServices clients =
+                new ClientServices(
+                        messaging,
+                        new ClientQuotas(values.intValue("amqp.max-connections")),
+                        services.get(PublishAlarm.class),
+                        DirectReplyRouter.start(messaging.replyForwarder()),
+                        services.find(FencingTokenValidator.class)
+                                .orElse(FencingTokenValidator.NONE),
+                        services.find(HalfMessageStore.class).orElse(HalfMessageStore.NONE),
+                        services.get(CommitGate.class),
+                        values.intValue("amqp.message-max-bytes"),
+                        values.number("amqp.transaction-max-bytes"));
+        MessagingListener shared =
+                new MessagingListener(
+                        ClientProtocol.AMQP,
+                        clients,
+                        new ConnectionCleanupTracker(),
+                        context.authenticator(ClientProtocol.AMQP),
+                        Set.copyOf(values.list("amqp.loopback-users")),
+                        context.platform().clock(),
+                        context.node().id());
+        services.register(MessagingListener.class, shared);
+        clients.alarm().addListener(shared::onAlarmChanged);
     }
 
     @Override
@@ -134,17 +165,7 @@ public final class AmqpHeadFactory implements HeadFactory {
                                 values.number("amqp.transaction-max-bytes"),
                                 Set.copyOf(values.list("amqp.loopback-users")),
                                 context.node().id()),
-                        context.services().get(Messaging.class),
-                        context.authenticator(ClientProtocol.AMQP),
-                        context.platform(),
-                        context.services().get(PublishAlarm.class),
-                        context.services()
-                                .find(FencingTokenValidator.class)
-                                .orElse(FencingTokenValidator.NONE),
-                        context.services()
-                                .find(HalfMessageStore.class)
-                                .orElse(HalfMessageStore.NONE),
-                        context.services().get(CommitGate.class),
+                        MessagingListener.of(context, ClientProtocol.AMQP),
                         context.traffic("amqp"));
         context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
         return head;

@@ -16,10 +16,6 @@ final class AmqpLimits {
 
     static final int HEARTBEAT_SECONDS = 60;
 
-    /// Sockets allowed beyond the connection limit, for clients that are in the handshake or about
-    /// to be rejected for exceeding the limit.
-    static final int SPARE_SOCKETS = 1024;
-
     /// Time allowed from the first byte until the connection is open.
     static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
@@ -37,16 +33,6 @@ final class AmqpLimits {
     /// Maximum size of the arguments, properties and bodies of the queued methods. Above it, reads
     /// are paused.
     static final int INBOX_BYTES = 8 << 20;
-
-    /// Maximum size of a connection's pending publishes. Above it, reads are paused. With many
-    /// connections, each gets a share of [#NODE_MAX_PENDING_BYTES], but never less than
-    /// [#MIN_PENDING_BYTES].
-    static final long MAX_PENDING_BYTES = 16L << 20;
-
-    static final long MIN_PENDING_BYTES = 64 << 10;
-
-    /// Maximum size of the pending publishes of all connections: one eighth of the heap.
-    static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     /// Retries before a request for a resource held by another client is rejected, and the delay
     /// before the second retry. A proxy may deliver the next connection before it reports that the
@@ -71,18 +57,9 @@ final class AmqpLimits {
 
     static final long GET_CHECK_MS = 20;
 
-    /// Maximum number of publishes and settlements in one transaction.
-    static final int TRANSACTION_ITEMS = 65_536;
-
     /// Maximum size of a connection's partially received messages, as a multiple of the maximum
     /// message size.
     static final int MAX_PARTIAL_MESSAGES = 4;
-
-    /// Maximum message TTL, as in RabbitMQ.
-    static final long TTL_MAX_MS = 0xffff_ffffL;
-
-    /// Maximum number of routing keys in CC and BCC combined.
-    static final int MAX_CC_KEYS = 1024;
 
     private AmqpLimits() {}
 }

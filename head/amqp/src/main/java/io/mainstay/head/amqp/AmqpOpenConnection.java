@@ -11,11 +11,14 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.messaging.MessagingLogin;
+import io.mainstay.head.messaging.MessagingUser;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientPermissions;
 import io.mainstay.messaging.client.ConnectionWindow;
 import io.mainstay.messaging.client.MessagingClient;
+import io.mainstay.messaging.client.TopologyAuthorizer;
 import io.mainstay.platform.Secrets;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
@@ -35,14 +38,14 @@ final class AmqpOpenConnection {
     private final AmqpConnection connection;
     private final AmqpSharedState shared;
     private final Peer peer;
-    private final AmqpUser user;
+    private final MessagingUser user;
     private final AmqpLogin login;
     private final String id;
     private final QueueSession session;
     private final ConnectionWindow window;
     private final PartialMessageBudget partialMessageBudget;
     private final ConnectionView view;
-    private final AmqpTopologyCalls topology;
+    private final TopologyAuthorizer<AmqpException> authorizer;
     private final MessagingClient<AmqpException> client;
     private final PublisherBlocker blocker;
     private final IntObjectMap<AmqpChannel> channels = new IntObjectHashMap<>();
@@ -65,7 +68,7 @@ final class AmqpOpenConnection {
             AmqpConnection connection,
             AmqpSharedState shared,
             Peer peer,
-            AmqpUser user,
+            MessagingUser user,
             AmqpLogin login)
             throws AmqpException {
         this.connection = connection;
@@ -77,10 +80,9 @@ final class AmqpOpenConnection {
         this.view = new ConnectionView(id, connection, peer);
         this.client =
                 new MessagingClient<>(
-                        shared.messaging(),
-                        shared.quotas(),
+                        shared.services(),
                         new MessagingClient.Identity(id, view.info().name(), user, peer.vhost()),
-                        AmqpTopologyCalls::toAmqpException,
+                        AmqpErrors.INSTANCE,
                         connection.transport().context().executor(),
                         () -> connection.runOnEventLoop(this::onWindowOpened));
         this.session = client.session();
@@ -88,9 +90,10 @@ final class AmqpOpenConnection {
         this.partialMessageBudget =
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
-        this.topology = new AmqpTopologyCalls(shared.messaging().topology(), connection);
+        this.authorizer = new TopologyAuthorizer<>(client);
         this.blocker =
-                new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
+                new PublisherBlocker(
+                        shared.services().alarm(), out(), peer.supports("connection.blocked"));
         shared.messaging().clients().onOpened(view);
         traffic()
                 .identify(
@@ -144,19 +147,21 @@ final class AmqpOpenConnection {
                     "unexpected method %s on channel 0 of an open connection"
                             .formatted(method.getClass().getSimpleName()));
         }
-        login.authenticate(
-                new AuthCredentials.Basic(peer.user(), new String(secret, StandardCharsets.UTF_8)),
-                outcome -> connection.runOnEventLoop(() -> onSecretChecked(outcome)));
+        login.rules()
+                .authenticate(
+                        new AuthCredentials.Basic(
+                                peer.user(), new String(secret, StandardCharsets.UTF_8)),
+                        outcome -> connection.runOnEventLoop(() -> onSecretChecked(outcome)));
     }
 
-    private void onSecretChecked(AmqpLogin.Outcome outcome) {
+    private void onSecretChecked(MessagingLogin.Outcome outcome) {
         if (released) {
             return;
         }
         switch (outcome) {
-            case AmqpLogin.Outcome.Granted _ ->
+            case MessagingLogin.Outcome.Granted _ ->
                     out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
-            case AmqpLogin.Outcome.Rejected _ ->
+            case MessagingLogin.Outcome.Rejected _ ->
                     connection.fail(
                             0,
                             MethodId.CONNECTION_UPDATE_SECRET,
@@ -202,8 +207,8 @@ final class AmqpOpenConnection {
         for (AmqpChannel channel : channels.values()) {
             channel.shutDown();
         }
-        shared.cleanupTracker().register(cleanupDone);
-        topology.close(client, () -> cleanupDone.complete(null));
+        shared.listener().cleanupTracker().register(cleanupDone);
+        client.close(() -> cleanupDone.complete(null));
         shared.messaging().clients().onClosed(view);
     }
 
@@ -263,7 +268,7 @@ final class AmqpOpenConnection {
     }
 
     private boolean checkPendingLimit() {
-        boolean overLimit = exceedsPendingLimit(session.pendingBytes());
+        boolean overLimit = shared.services().quotas().exceedsPendingLimit(session.pendingBytes());
         long leaderlessMs = overLimit ? session.leaderlessMs() : 0;
         if (leaderlessMs > 0) {
             connection.scheduleIterationIn(AmqpLimits.LEADER_CHECK_MS);
@@ -275,14 +280,6 @@ final class AmqpOpenConnection {
             onAlarmChanged();
         }
         return overLimit;
-    }
-
-    private boolean exceedsPendingLimit(long bytes) {
-        return bytes > AmqpLimits.MIN_PENDING_BYTES
-                && (bytes > AmqpLimits.MAX_PENDING_BYTES
-                        || bytes
-                                > AmqpLimits.NODE_MAX_PENDING_BYTES
-                                        / Math.max(1, shared.openSockets().getAsInt()));
     }
 
     private boolean checkThrottled() {
@@ -386,7 +383,7 @@ final class AmqpOpenConnection {
         return peer;
     }
 
-    AmqpUser user() {
+    MessagingUser user() {
         return user;
     }
 
@@ -410,8 +407,8 @@ final class AmqpOpenConnection {
         return partialMessageBudget;
     }
 
-    AmqpTopologyCalls topology() {
-        return topology;
+    TopologyAuthorizer<AmqpException> authorizer() {
+        return authorizer;
     }
 
     MessagingClient<AmqpException> client() {
@@ -432,11 +429,6 @@ final class AmqpOpenConnection {
     ///
     /// @throws AmqpException 320 if it was deleted
     VhostView vhost() throws AmqpException {
-        VhostView current = shared.messaging().topology().view().vhost(peer.vhost());
-        if (current == null) {
-            throw new AmqpException(
-                    ReplyCode.CONNECTION_FORCED, "vhost '%s' is deleted".formatted(peer.vhost()));
-        }
-        return current;
+        return client.vhost();
     }
 }

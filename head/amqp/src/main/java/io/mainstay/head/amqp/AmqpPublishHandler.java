@@ -10,9 +10,15 @@ import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.client.ClientPermissions;
+import io.mainstay.messaging.client.ChannelPublishStats;
+import io.mainstay.messaging.client.DirectReplyRouter;
+import io.mainstay.messaging.client.HeldPublishHandler;
+import io.mainstay.messaging.client.PublishRules;
+import io.mainstay.messaging.client.PublishSpans;
+import io.mainstay.messaging.client.SingleWriterCounter;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +34,8 @@ final class AmqpPublishHandler implements PublishListener {
 
     private final AmqpChannel channel;
     private final TransactionMethods transactions;
-    private final AmqpPublishValidator validator;
-    private final HeldPublishHandler holds;
+    private final PublishRules<AmqpException> rules;
+    private final AmqpConsumeHandler consumeHandler;
 
     /// `null` if tracing is disabled.
     private final @Nullable PublishSpans spans;
@@ -48,8 +54,8 @@ final class AmqpPublishHandler implements PublishListener {
             AmqpConsumeHandler consumeHandler) {
         this.channel = channel;
         this.transactions = transactions;
-        this.validator = new AmqpPublishValidator(channel, consumeHandler);
-        this.holds = new HeldPublishHandler(channel);
+        this.rules = channel.connection().client().newPublishRules();
+        this.consumeHandler = consumeHandler;
         this.stats =
                 new ChannelPublishStats(
                         channel.connection().shared().messaging().traffic(),
@@ -83,13 +89,13 @@ final class AmqpPublishHandler implements PublishListener {
             throw new AmqpException(ReplyCode.UNEXPECTED_FRAME, "basic.publish without content");
         }
         if (spans != null) {
-            spans.begin(content);
+            content.span(spans.begin(content));
         }
         boolean retained = false;
         try {
             retained = publish(content);
         } catch (AmqpException error) {
-            PublishSpans.onRejected(content, error);
+            PublishSpans.onRejected(content.span(), error.code().name(), error.replyText());
             throw error;
         } finally {
             if (!retained) {
@@ -106,8 +112,9 @@ final class AmqpPublishHandler implements PublishListener {
             throw new AmqpException(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         }
         VhostView vhost = channel.connection().vhost();
-        ExchangeView exchange = resolveExchange(vhost, publish);
-        validator.check(content);
+        ExchangeView exchange =
+                rules.requireExchange(vhost, publish.exchange(), publish.routingKey());
+        validate(content);
         stats.recordReceived(publish.exchange(), content.bodyBytes(), confirms != null);
         channel.connection().markDirty(channel);
         targets.clear();
@@ -115,16 +122,16 @@ final class AmqpPublishHandler implements PublishListener {
             publishDirectReply(content);
             return false;
         }
-        if (holds.handles(content)) {
-            if (HeldPublishHandler.isHold(content)) {
+        if (HeldPublishHandler.handles(content.parsedProperties())) {
+            if (HeldPublishHandler.isHold(content.parsedProperties())) {
                 // It is routed again on commit, when there is no user to authorize.
-                route(vhost, exchange, content);
+                rules.route(vhost, exchange, content, content.parsedProperties(), targets);
             }
             publishHeld(content);
             recordFlows(targets);
             return false;
         }
-        route(vhost, exchange, content);
+        rules.route(vhost, exchange, content, content.parsedProperties(), targets);
         if (transactions.isSelected()) {
             transactions.buffer(content, List.copyOf(targets));
             return true;
@@ -142,8 +149,24 @@ final class AmqpPublishHandler implements PublishListener {
         return false;
     }
 
+    /// Validates the properties and stores the parsed values in the content.
+    private void validate(AmqpContent content) throws AmqpException {
+        MessageProperties properties = content.parsedProperties();
+        rules.checkUserId(properties);
+        content.ttlMs(rules.ttlMs(properties));
+        properties = rules.resolveReplyTo(properties, consumeHandler.replyKey());
+        PublishId id = rules.checkHeaders(properties);
+        if (id != null) {
+            content.publishId(id);
+            properties = properties.withHeaders(PublishId.stripHeaders(properties.headers()));
+        }
+        content.properties(properties);
+    }
+
     private void publishHeld(AmqpContent content) throws AmqpException {
-        HeldPublishHandler.Request request = holds.parseRequest(content, confirms != null);
+        HeldPublishHandler.Request request =
+                new HeldPublishHandler<>(channel.connection().client())
+                        .parseRequest(content, content.parsedProperties(), confirms != null);
         long tag = confirms == null ? NO_CONFIRM_TAG : confirms.add();
         pendingCount++;
         request.execute(
@@ -158,39 +181,10 @@ final class AmqpPublishHandler implements PublishListener {
                                                                 : PublishOutcome.FAILED)));
     }
 
-    private ExchangeView resolveExchange(VhostView vhost, BasicPublish publish)
-            throws AmqpException {
-        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
-        permissions.checkExchange(Operation.WRITE, publish.exchange());
-        ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, publish.exchange());
-        if (exchange.internal()) {
-            throw new AmqpException(
-                    ReplyCode.ACCESS_REFUSED,
-                    "cannot publish to internal exchange '%s' in vhost '%s'"
-                            .formatted(exchange.name(), vhost.name()));
-        }
-        permissions.checkTopic(Operation.WRITE, exchange, publish.routingKey());
-        return exchange;
-    }
-
-    private void route(VhostView vhost, ExchangeView exchange, AmqpContent content)
-            throws AmqpException {
-        List<String> routingKeys = validator.extraRoutingKeys(content);
-        if (routingKeys.isEmpty()) {
-            vhost.route(exchange, content.routingKey(), content, targets);
-        } else {
-            routingKeys.addFirst(content.routingKey());
-            vhost.route(exchange, routingKeys, content, targets);
-        }
-        for (int i = 0; i < targets.size(); i++) {
-            channel.connection().permissions().checkPublishTarget(targets.get(i));
-        }
-    }
-
     private void publishDirectReply(AmqpContent content) {
-        DirectReplyRouter replies = channel.connection().shared().replies();
-        if (replies.reply(content.routingKey(), content::toStoredMessage)) {
-            PublishSpans.end(content, Outcome.REPLIED);
+        DirectReplyRouter replies = channel.connection().shared().services().replies();
+        if (replies.reply(content.routingKey(), content)) {
+            PublishSpans.end(content.span(), Outcome.REPLIED);
             confirmImmediately();
         } else {
             handleUnroutable(content);
@@ -201,9 +195,9 @@ final class AmqpPublishHandler implements PublishListener {
         stats.recordUnroutable(content.publish().mandatory());
         if (content.publish().mandatory()) {
             sendReturn(content);
-            PublishSpans.end(content, Outcome.RETURNED);
+            PublishSpans.end(content.span(), Outcome.RETURNED);
         } else {
-            PublishSpans.end(content, Outcome.UNROUTABLE);
+            PublishSpans.end(content.span(), Outcome.UNROUTABLE);
         }
         confirmImmediately();
     }

@@ -12,6 +12,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.client.ChannelWindow;
+import io.mainstay.messaging.client.DeliveryProperties;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -139,7 +140,7 @@ final class ChannelConsumer implements DeliveryListener {
                 MethodId.BASIC_CONSUME,
                 reason,
                 it -> {
-                    AmqpException error = AmqpTopologyCalls.toAmqpException(it, message);
+                    AmqpException error = AmqpErrors.toAmqpException(it, message);
                     // A queue denies access only when the new consumer or an existing one is
                     // exclusive.
                     boolean heldByOther = it == TopologyOutcome.Reason.ACCESS_REFUSED;

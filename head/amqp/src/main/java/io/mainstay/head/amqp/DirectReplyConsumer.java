@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.messaging.client.DirectReplyRouter;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
         this.tag = tag;
         this.tagBytes = tag.getBytes(StandardCharsets.UTF_8);
         this.ackHandler = ackHandler;
-        this.key = channel.connection().shared().replies().register(this);
+        this.key = channel.connection().shared().services().replies().register(this);
     }
 
     String tag() {
@@ -38,7 +39,7 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
 
     void close() {
         closed = true;
-        channel.connection().shared().replies().remove(key);
+        channel.connection().shared().services().replies().remove(key);
     }
 
     /// Thread-safe. Drops the reply if the client is not reading its socket, just as if it had

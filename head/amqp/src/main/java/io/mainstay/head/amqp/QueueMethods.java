@@ -5,7 +5,6 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -13,16 +12,11 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
-import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.client.ClientPermissions;
-import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.platform.Secrets;
+import io.mainstay.messaging.client.DirectReplyRouter;
 
 /// Handles the methods of the AMQP `queue` class. Confined to the event loop.
 final class QueueMethods {
-
-    private static final String GENERATED_NAME_PREFIX = "amq.gen-";
 
     private final AmqpChannel channel;
 
@@ -39,56 +33,17 @@ final class QueueMethods {
             declarePassive(name, declare.noWait());
             return;
         }
-        boolean generated = name.isEmpty();
-        if (generated) {
-            checkServerNamedAllowed(declare.arguments());
-        }
-        String queueName = generated ? GENERATED_NAME_PREFIX + Secrets.text(16) : name;
         AmqpOpenConnection connection = channel.connection();
-        VhostView vhost = connection.vhost();
-        ClientPermissions<AmqpException> permissions = connection.permissions();
-        permissions.checkQueue(Operation.CONFIGURE, queueName);
-        connection
-                .shared()
-                .messaging()
-                .traffic()
-                .increment(TrafficCounters.Counter.QUEUES_DECLARED);
-        QueueView existing = vhost.queue(queueName);
-        if (existing != null) {
-            connection.client().checkOwner(existing);
-        } else {
-            if (!generated) {
-                AmqpResourceNames.checkNotReserved("queue", queueName);
-            }
-            if (declare.arguments().get(QueueView.COLOCATE_WITH) instanceof String partner) {
-                permissions.checkQueue(Operation.READ, partner);
-            }
-            if (declare.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
-                permissions.checkQueue(Operation.READ, queueName);
-                permissions.checkExchange(Operation.WRITE, exchange);
-            }
-        }
         channel.changeTopology(
                 MethodId.QUEUE_DECLARE,
                 new TopologyChange.DeclareQueue(
-                        vhost.name(),
-                        queueName,
+                        connection.peer().vhost(),
+                        name,
                         declare.durable(),
                         declare.autoDelete(),
                         declare.exclusive() ? connection.id() : "",
                         declare.arguments()),
                 done -> onDeclared(done, declare.noWait()));
-    }
-
-    /// Rejects server-named quorum queues and streams. Such a name is tied to a connection, and
-    /// these types outlive it.
-    private static void checkServerNamedAllowed(FieldTable arguments) throws AmqpException {
-        Object type = arguments.get("x-queue-type");
-        if ("quorum".equals(type) || "stream".equals(type)) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
-                    "Cannot declare a server-named queue for type rabbit_%s_queue".formatted(type));
-        }
     }
 
     private void onDeclared(Done done, boolean noWait) {
@@ -102,7 +57,7 @@ final class QueueMethods {
             declareReplyQueue(name, noWait);
             return;
         }
-        QueueView queue = requireAccessibleQueue(name);
+        QueueView queue = channel.connection().client().requireAccessibleQueue(name);
         lastDeclared = name;
         sendDeclareOk(queue, noWait);
     }
@@ -117,6 +72,7 @@ final class QueueMethods {
         channel.pause();
         channel.connection()
                 .shared()
+                .services()
                 .replies()
                 .find(
                         name,
@@ -171,7 +127,7 @@ final class QueueMethods {
                                         MethodId.QUEUE_DECLARE,
                                         rejection,
                                         it -> {
-                                            throw AmqpTopologyCalls.toAmqpException(
+                                            throw AmqpErrors.toAmqpException(
                                                     it.reason(), it.message());
                                         }));
     }
@@ -185,7 +141,7 @@ final class QueueMethods {
     void bind(AmqpMethod.QueueBind bind) throws AmqpException {
         String queue = resolveName(bind.queue());
         String key = resolveRoutingKey(bind.queue(), bind.routingKey());
-        String vhost = checkBinding(queue, bind.exchange(), key);
+        String vhost = channel.connection().peer().vhost();
         channel.changeTopology(
                 MethodId.QUEUE_BIND,
                 new TopologyChange.Bind(
@@ -203,12 +159,6 @@ final class QueueMethods {
         String queue = resolveName(unbind.queue());
         String key = resolveRoutingKey(unbind.queue(), unbind.routingKey());
         VhostView vhost = channel.connection().vhost();
-        boolean exists = vhost.queue(queue) != null && vhost.exchange(unbind.exchange()) != null;
-        if (exists) {
-            checkBinding(queue, unbind.exchange(), key);
-        } else {
-            checkBindPermissions(queue, unbind.exchange());
-        }
         channel.changeTopology(
                 MethodId.QUEUE_UNBIND,
                 new TopologyChange.Unbind(
@@ -222,32 +172,12 @@ final class QueueMethods {
         return queue.isEmpty() && routingKey.isEmpty() ? resolveName("") : routingKey;
     }
 
-    /// @return the name of the virtual host
-    private String checkBinding(String queue, String exchange, String key) throws AmqpException {
-        ClientPermissions<AmqpException> permissions = checkBindPermissions(queue, exchange);
-        VhostView vhost = channel.connection().vhost();
-        // If both are missing, report the exchange, as RabbitMQ does.
-        ExchangeView source = AmqpResourceNames.requireExchange(vhost, exchange);
-        requireAccessibleQueue(queue);
-        permissions.checkTopic(Operation.READ, source, key);
-        return vhost.name();
-    }
-
-    private ClientPermissions<AmqpException> checkBindPermissions(String queue, String exchange)
-            throws AmqpException {
-        AmqpResourceNames.checkNotDefaultExchange(exchange);
-        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
-        permissions.checkQueue(Operation.WRITE, queue);
-        permissions.checkExchange(Operation.READ, exchange);
-        return permissions;
-    }
-
     void purge(AmqpMethod.QueuePurge purge) throws AmqpException {
         String name = resolveName(purge.queue());
         channel.connection().permissions().checkQueue(Operation.READ, name);
-        QueueView queue = requireAccessibleQueue(name);
+        QueueView queue = channel.connection().client().requireAccessibleQueue(name);
         if (queue.type() == QueueView.Type.STREAM) {
-            throw AmqpResourceNames.unsupportedByStreams("queue.purge", queue);
+            throw AmqpErrors.INSTANCE.unsupportedByStreams("queue.purge", queue);
         }
         channel.pause();
         channel.connection()
@@ -307,15 +237,8 @@ final class QueueMethods {
                 }
             }
             case CountOutcome.Rejected(Reason reason, String message) ->
-                    throw AmqpTopologyCalls.toAmqpException(reason, message);
+                    throw AmqpErrors.toAmqpException(reason, message);
         }
-    }
-
-    /// Returns the queue if it exists and is not exclusive to another connection.
-    QueueView requireAccessibleQueue(String name) throws AmqpException {
-        QueueView queue = AmqpResourceNames.requireQueue(channel.connection().vhost(), name);
-        channel.connection().client().checkOwner(queue);
-        return queue;
     }
 
     /// Returns the name, or the name of the last declared queue if it is empty.

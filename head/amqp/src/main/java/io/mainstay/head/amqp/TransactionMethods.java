@@ -1,7 +1,6 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
-import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
@@ -10,6 +9,9 @@ import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.ClientQuotas;
+import io.mainstay.messaging.client.GatedCommitter;
+import io.mainstay.messaging.client.PublishSpans;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /// Handles the AMQP `tx` class: buffers a channel's publishes and settlements until commit.
 /// Confined to the event loop.
@@ -28,7 +29,7 @@ final class TransactionMethods {
     private final List<BufferedPublish> publishes = new ArrayList<>();
     private final List<BufferedSettlement> settlements = new ArrayList<>();
     private long bytes;
-    private boolean isInGate;
+    private final GatedCommitter committer;
     private volatile boolean selected;
     private @Nullable AmqpPublishHandler publishHandler;
     private @Nullable AmqpAckHandler ackHandler;
@@ -52,6 +53,7 @@ final class TransactionMethods {
 
     TransactionMethods(AmqpChannel channel) {
         this.channel = channel;
+        this.committer = new GatedCommitter(channel.connection().client(), channel::isClosed);
         this.maxBytes = channel.connection().shared().config().transactionMaxBytes();
     }
 
@@ -76,12 +78,12 @@ final class TransactionMethods {
 
     /// @throws AmqpException 406 if the transaction has reached a limit
     void checkCapacity() throws AmqpException {
-        if (publishes.size() + settlements.size() >= AmqpLimits.TRANSACTION_ITEMS
+        if (publishes.size() + settlements.size() >= ClientQuotas.TRANSACTION_ITEMS
                 || bytes >= maxBytes) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "transaction exceeds the limit of %s messages or %s bytes"
-                            .formatted(AmqpLimits.TRANSACTION_ITEMS, maxBytes));
+                            .formatted(ClientQuotas.TRANSACTION_ITEMS, maxBytes));
         }
     }
 
@@ -112,9 +114,9 @@ final class TransactionMethods {
                         new Transaction.PendingPublish(buffered.content(), buffered.targets()));
             } else if (buffered.content().publish().mandatory()) {
                 Check.present(publishHandler, "not wired").sendReturn(buffered.content());
-                PublishSpans.end(buffered.content(), Outcome.RETURNED);
+                PublishSpans.end(buffered.content().span(), Outcome.RETURNED);
             } else {
-                PublishSpans.end(buffered.content(), Outcome.UNROUTABLE);
+                PublishSpans.end(buffered.content().span(), Outcome.UNROUTABLE);
             }
         }
         List<Transaction.PendingSettlement> settled =
@@ -133,43 +135,16 @@ final class TransactionMethods {
             return;
         }
         channel.pause();
-        commitWhenAdmitted(
+        committer.commit(
                 new Transaction(published, settled),
                 success -> {
                     committing.forEach(
                             buffered ->
-                                    PublishSpans.onCommitCompleted(buffered.content(), success));
+                                    PublishSpans.onCommitCompleted(
+                                            buffered.content().span(), success));
                     release(committing);
                     channel.resumeWith(MethodId.TX_COMMIT, success, this::onCommitCompleted);
                 });
-    }
-
-    /// Waits while a backup takes its cut, so that the backup has all of the transaction or none.
-    private void commitWhenAdmitted(Transaction transaction, Consumer<Boolean> done) {
-        AmqpOpenConnection connection = channel.connection();
-        CommitGate gate = connection.shared().commits();
-        Runnable retry =
-                () -> connection.runOnEventLoop(() -> commitWhenAdmitted(transaction, done));
-        if (channel.isClosed()) {
-            done.accept(false);
-        } else if (gate.tryEnter(retry)) {
-            isInGate = true;
-            connection
-                    .session()
-                    .commit(
-                            transaction,
-                            success -> {
-                                leaveGate();
-                                done.accept(success);
-                            });
-        }
-    }
-
-    private void leaveGate() {
-        if (isInGate) {
-            isInGate = false;
-            channel.connection().shared().commits().leave();
-        }
     }
 
     private void onCommitCompleted(boolean success) throws AmqpException {
@@ -208,13 +183,14 @@ final class TransactionMethods {
     /// publishes.
     void discard() {
         // The commit of a closed channel may never get a result.
-        leaveGate();
+        committer.leaveGate();
         for (BufferedSettlement buffered : settlements.reversed()) {
             Check.present(ackHandler, "not wired")
                     .restore(buffered.tag(), buffered.source(), buffered.sequence());
         }
         settlements.clear();
-        publishes.forEach(buffered -> PublishSpans.end(buffered.content(), Outcome.ROLLED_BACK));
+        publishes.forEach(
+                buffered -> PublishSpans.end(buffered.content().span(), Outcome.ROLLED_BACK));
         release(publishes);
         publishes.clear();
         bytes = 0;

@@ -3,12 +3,18 @@ package io.mainstay.head.amqp;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.mainstay.head.messaging.ConnectionCleanupTracker;
+import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.client.ClientQuotas;
+import io.mainstay.messaging.client.ClientServices;
+import io.mainstay.messaging.client.DirectReplyRouter;
 import io.mainstay.platform.real.RealPlatform;
 
 import java.io.IOException;
@@ -39,25 +45,39 @@ final class AmqpFixture implements AutoCloseable {
             AmqpHeadConfig.Tls tls)
             throws IOException {
         this.messaging = messaging;
-        this.head =
-                AmqpHead.start(
-                        new AmqpHeadConfig(
-                                "127.0.0.1",
-                                0,
-                                tls,
-                                MESSAGE_MAX_BYTES,
-                                MAX_CONNECTIONS,
-                                AmqpHeadConfig.CHANNEL_MAX,
-                                TRANSACTION_MAX_BYTES,
-                                AmqpHeadConfig.LOOPBACK_USERS,
-                                "test"),
+        AmqpHeadConfig config =
+                new AmqpHeadConfig(
+                        "127.0.0.1",
+                        0,
+                        tls,
+                        MESSAGE_MAX_BYTES,
+                        MAX_CONNECTIONS,
+                        AmqpHeadConfig.CHANNEL_MAX,
+                        TRANSACTION_MAX_BYTES,
+                        AmqpHeadConfig.LOOPBACK_USERS,
+                        "test");
+        ClientServices services =
+                new ClientServices(
                         messaging,
-                        authenticator,
-                        RealPlatform.at(Path.of("target", "unused")),
+                        new ClientQuotas(config.maxConnections()),
                         alarm,
+                        DirectReplyRouter.start(messaging.replyForwarder()),
                         (_, lock, token) -> lock.equals("held") && token == 7,
                         HalfMessageStore.NONE,
                         new CommitGate(),
+                        config.messageMaxBytes(),
+                        config.transactionMaxBytes());
+        this.head =
+                AmqpHead.start(
+                        config,
+                        new MessagingListener(
+                                ClientProtocol.AMQP,
+                                services,
+                                new ConnectionCleanupTracker(),
+                                authenticator,
+                                config.loopbackUsers(),
+                                RealPlatform.at(Path.of("target", "unused")).clock(),
+                                config.nodeName()),
                         ProtocolTraffic.untracked("amqp"));
     }
 

@@ -3,12 +3,7 @@ package io.mainstay.head.amqp;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 
-import io.mainstay.common.FencingTokenValidator;
-import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.messaging.api.HalfMessageStore;
-import io.mainstay.messaging.api.PublishAlarm;
-import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.platform.Platform;
@@ -63,29 +58,22 @@ public final class AmqpFuzz {
     }
 
     private static void runSession(byte[] input) {
+        AmqpHeadConfig config =
+                new AmqpHeadConfig(
+                        "127.0.0.1",
+                        0,
+                        null,
+                        1 << 16,
+                        1,
+                        AmqpHeadConfig.CHANNEL_MAX,
+                        AmqpHeadConfig.TRANSACTION_MAX_BYTES,
+                        AmqpHeadConfig.LOOPBACK_USERS,
+                        "fuzz");
         AmqpSharedState shared =
                 new AmqpSharedState(
-                        new AmqpHeadConfig(
-                                "127.0.0.1",
-                                0,
-                                null,
-                                1 << 16,
-                                1,
-                                AmqpHeadConfig.CHANNEL_MAX,
-                                AmqpHeadConfig.TRANSACTION_MAX_BYTES,
-                                AmqpHeadConfig.LOOPBACK_USERS,
-                                "fuzz"),
-                        new FakeMessaging(),
-                        Authenticator.allowAll(),
-                        PLATFORM.clock(),
-                        PublishAlarm.never(),
-                        new DirectReplyRouter(),
-                        () -> 1,
-                        new ClientQuotas(1),
-                        new ConnectionCleanupTracker(),
-                        FencingTokenValidator.NONE,
-                        HalfMessageStore.NONE,
-                        new CommitGate());
+                        config,
+                        AmqpHead.standaloneListener(
+                                config, new FakeMessaging(), Authenticator.allowAll(), PLATFORM));
         AmqpConnection connection = new AmqpConnection(shared, false);
         LocalChannel channel = new LocalChannel();
         connection.addHandlers(channel.pipeline());

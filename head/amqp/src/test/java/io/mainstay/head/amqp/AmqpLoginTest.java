@@ -9,6 +9,7 @@ import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.CertificateName;
 import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.messaging.MessagingLogin;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class AmqpLoginTest {
                 @Override
                 public AuthResult checkFast(AuthCredentials credentials) {
                     return new AuthResult.Granted(
-                            new Principal(AmqpLogin.userName(credentials), Role.CLIENT));
+                            new Principal(MessagingLogin.userName(credentials), Role.CLIENT));
                 }
 
                 @Override
@@ -50,16 +51,14 @@ class AmqpLoginTest {
             boolean loopback,
             @Nullable String certificateName) {
         return new AmqpLogin(
-                users,
-                loopbackUsers,
-                loopback,
-                certificateName,
-                new ClientLogin(users, null, null));
+                new MessagingLogin(
+                        users, loopbackUsers, loopback, new ClientLogin(users, null, null)),
+                certificateName);
     }
 
-    private static AmqpLogin.Outcome login(
+    private static MessagingLogin.Outcome login(
             Authenticator users, boolean loopback, String mechanism, String response) {
-        List<AmqpLogin.Outcome> outcomes = new ArrayList<>();
+        List<MessagingLogin.Outcome> outcomes = new ArrayList<>();
         newLogin(users, AmqpHeadConfig.LOOPBACK_USERS, loopback, "CN=orders")
                 .authenticate(mechanism, response.getBytes(StandardCharsets.UTF_8), outcomes::add);
         assertThat(outcomes).hasSize(1);
@@ -69,7 +68,7 @@ class AmqpLoginTest {
     private static @Nullable String loggedInUser(
             Authenticator users, boolean loopback, String mechanism, String response) {
         return login(users, loopback, mechanism, response)
-                        instanceof AmqpLogin.Outcome.Granted(Principal user)
+                        instanceof MessagingLogin.Outcome.Granted(Principal user)
                 ? user.name()
                 : null;
     }
@@ -93,7 +92,7 @@ class AmqpLoginTest {
                             AmqpSaslParser.PLAIN,
                             "\0app\0secret".getBytes(StandardCharsets.UTF_8),
                             outcome ->
-                                    assertThat(outcome instanceof AmqpLogin.Outcome.Granted)
+                                    assertThat(outcome instanceof MessagingLogin.Outcome.Granted)
                                             .isEqualTo(!restricted));
         }
         // Without users, remote clients are rejected regardless of the setting.
@@ -102,7 +101,8 @@ class AmqpLoginTest {
                         AmqpSaslParser.PLAIN,
                         "\0guest\0guest".getBytes(StandardCharsets.UTF_8),
                         outcome ->
-                                assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
+                                assertThat(outcome)
+                                        .isInstanceOf(MessagingLogin.Outcome.Rejected.class));
     }
 
     @Test
@@ -124,7 +124,7 @@ class AmqpLoginTest {
         without.authenticate(
                 AmqpSaslParser.EXTERNAL,
                 new byte[0],
-                outcome -> assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
+                outcome -> assertThat(outcome).isInstanceOf(MessagingLogin.Outcome.Rejected.class));
     }
 
     @Test

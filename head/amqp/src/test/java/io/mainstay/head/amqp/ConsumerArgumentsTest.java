@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.ConsumerArguments;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,8 +46,11 @@ class ConsumerArgumentsTest {
     })
     void anIntervalCountsBackFromNow(String text, long expectedMs) throws Exception {
         assertThat(
-                        ConsumerArguments.offset(
-                                STREAM, new FieldTable(Map.of("x-stream-offset", text)), NOW_MS))
+                        new ConsumerArguments<>(AmqpErrors.INSTANCE)
+                                .offset(
+                                        STREAM,
+                                        new FieldTable(Map.of("x-stream-offset", text)),
+                                        NOW_MS))
                 .isEqualTo(new StreamOffset.Since(expectedMs));
     }
 }

@@ -12,6 +12,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -119,7 +120,7 @@ final class FakeSession implements QueueSession {
 
     @Override
     public long pendingBytes() {
-        return published && messaging.leaderless() ? AmqpLimits.MAX_PENDING_BYTES + 1 : 0;
+        return published && messaging.leaderless() ? ClientQuotas.MAX_PENDING_BYTES + 1 : 0;
     }
 
     @Override

@@ -1,11 +1,11 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
 
 /// Accumulates a channel's publish stats during one event loop iteration and flushes them to
 /// [TrafficCounters] at its end. Confined to the event loop.
-final class ChannelPublishStats {
+public final class ChannelPublishStats {
 
     private final TrafficCounters traffic;
     private final String vhost;
@@ -23,13 +23,13 @@ final class ChannelPublishStats {
     private long in;
     private long out;
 
-    ChannelPublishStats(TrafficCounters traffic, String vhost) {
+    public ChannelPublishStats(TrafficCounters traffic, String vhost) {
         this.traffic = traffic;
         this.vhost = vhost;
         this.exchangeStats = traffic.exchange(vhost, exchange);
     }
 
-    void recordReceived(String exchangeName, int bodyBytes, boolean needsConfirm) {
+    public void recordReceived(String exchangeName, int bodyBytes, boolean needsConfirm) {
         switchExchange(exchangeName);
         in++;
         received++;
@@ -39,18 +39,18 @@ final class ChannelPublishStats {
     }
 
     /// Records a message that was routed to the given number of queues.
-    void recordRouted(String exchangeName, int queues) {
+    public void recordRouted(String exchangeName, int queues) {
         switchExchange(exchangeName);
         out += queues;
         routed += queues;
     }
 
     /// Records a message that was routed to no queue.
-    void recordUnroutable(boolean returned) {
+    public void recordUnroutable(boolean returned) {
         traffic.increment(returned ? Counter.RETURNED : Counter.DROPPED);
     }
 
-    void recordConfirmed() {
+    public void recordConfirmed() {
         confirmed++;
     }
 
@@ -70,7 +70,7 @@ final class ChannelPublishStats {
         }
     }
 
-    void flush() {
+    public void flush() {
         flushExchange();
         if (received > 0) {
             traffic.add(Counter.RECEIVED, received);

@@ -1,9 +1,9 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
-import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 
@@ -14,40 +14,37 @@ import java.util.Set;
 
 /// Manages the tracing spans of a channel's publishes. Pending spans are tracked so that they can
 /// be ended when the channel closes. Confined to the event loop.
-final class PublishSpans {
+public final class PublishSpans {
 
     private final MessageSpanFactory traces;
     private final String vhost;
     private final Set<MessageSpan> pending = new HashSet<>();
 
-    PublishSpans(MessageSpanFactory traces, String vhost) {
+    public PublishSpans(MessageSpanFactory traces, String vhost) {
         this.traces = traces;
         this.vhost = vhost;
     }
 
     /// Starts a span for the message if it is traced.
-    void begin(AmqpContent content) {
-        content.span(traces.startPublish(vhost, content));
+    public @Nullable MessageSpan begin(OutgoingMessage message) {
+        return traces.startPublish(vhost, message);
     }
 
     /// Fails the span of a rejected message.
-    static void onRejected(AmqpContent content, AmqpException error) {
-        MessageSpan span = content.span();
+    public static void onRejected(@Nullable MessageSpan span, String type, String message) {
         if (span != null) {
-            span.fail(error.code().name(), error.replyText());
+            span.fail(type, message);
         }
     }
 
-    static void end(AmqpContent content, Outcome outcome) {
-        MessageSpan span = content.span();
+    public static void end(@Nullable MessageSpan span, Outcome outcome) {
         if (span != null) {
             span.end(outcome);
         }
     }
 
     /// Ends the span after the message's transaction has committed or failed.
-    static void onCommitCompleted(AmqpContent content, boolean success) {
-        MessageSpan span = content.span();
+    public static void onCommitCompleted(@Nullable MessageSpan span, boolean success) {
         if (span != null && success) {
             span.end(Outcome.CONFIRMED);
         } else if (span != null) {
@@ -56,7 +53,8 @@ final class PublishSpans {
     }
 
     /// Returns a listener that ends the span, if there is one, and then calls `listener`.
-    PublishListener wrapListener(@Nullable MessageSpan span, int queues, PublishListener listener) {
+    public PublishListener wrapListener(
+            @Nullable MessageSpan span, int queues, PublishListener listener) {
         if (span == null) {
             return listener;
         }
@@ -79,7 +77,7 @@ final class PublishSpans {
 
     /// Fails all pending spans when the channel or its connection closes, because no outcome will
     /// arrive.
-    void end() {
+    public void end() {
         pending.forEach(
                 span -> span.fail("CHANNEL_CLOSED", "the channel closed before the confirm"));
         pending.clear();

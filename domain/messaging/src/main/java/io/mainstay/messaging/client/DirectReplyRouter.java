@@ -1,26 +1,28 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.DirectReplyForwarder;
+import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.platform.Secrets;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// Implements RabbitMQ's direct reply-to. A consumer of the pseudo-queue [#QUEUE] gets a secret
 /// routing key, known only to the recipients of its requests. No queue is involved, and a reply
 /// without a receiver is unroutable. The key ends with the id of the client's node. Thread-safe.
-final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver {
+public final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver {
 
-    static final String QUEUE = "amq.rabbitmq.reply-to";
+    public static final String QUEUE = "amq.rabbitmq.reply-to";
 
     private static final String PREFIX = QUEUE + ".";
 
     /// Receives direct replies. Called on any thread.
-    interface Receiver {
+    public interface Receiver {
         void onReply(StoredMessage message);
     }
 
@@ -30,27 +32,29 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
     private final DirectReplyForwarder remote;
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
-    /// Creates a router for a single node.
-    DirectReplyRouter() {
-        this(DirectReplyForwarder.NONE);
+    /// Creates the node's router, which also receives the replies that other nodes forward.
+    public static DirectReplyRouter start(DirectReplyForwarder remote) {
+        DirectReplyRouter router = new DirectReplyRouter(remote);
+        remote.registerReceiver(router);
+        return router;
     }
 
-    DirectReplyRouter(DirectReplyForwarder remote) {
+    private DirectReplyRouter(DirectReplyForwarder remote) {
         this.remote = remote;
     }
 
     /// Registers the receiver and returns its routing key.
-    String register(Receiver receiver) {
+    public String register(Receiver receiver) {
         String key = PREFIX + Secrets.text(16) + "." + remote.localNodeId();
         receivers.put(key, receiver);
         return key;
     }
 
-    void remove(String key) {
+    public void remove(String key) {
         receivers.remove(key);
     }
 
-    static boolean isReplyKey(String name) {
+    public static boolean isReplyKey(String name) {
         return name.startsWith(PREFIX);
     }
 
@@ -65,19 +69,19 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
     /// Delivers a reply locally, or forwards it to the client's node on a best-effort basis.
     ///
     /// @return false if the key matches no local receiver and names no remote node
-    boolean reply(String key, Supplier<StoredMessage> message) {
+    public boolean reply(String key, OutgoingMessage message) {
         Receiver receiver = receivers.get(key);
         int node = remoteNodeOf(key);
         if (receiver != null) {
-            receiver.onReply(message.get());
+            receiver.onReply(toStoredMessage(message));
         } else if (node != NO_NODE) {
-            remote.forward(node, key, message.get());
+            remote.forward(node, key, toStoredMessage(message));
         }
         return receiver != null || node != NO_NODE;
     }
 
     /// Reports whether the key has a receiver. `done` runs immediately or later on any thread.
-    void find(String key, Consumer<Boolean> done) {
+    public void find(String key, Consumer<Boolean> done) {
         int node = remoteNodeOf(key);
         if (receivers.containsKey(key) || node == NO_NODE) {
             done.accept(receivers.containsKey(key));
@@ -97,5 +101,18 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
         if (receiver != null) {
             receiver.onReply(message);
         }
+    }
+
+    /// Copies the whole message into the queue storage format. The caller may keep the result.
+    private static StoredMessage toStoredMessage(OutgoingMessage message) {
+        byte[] exchange = message.exchange().getBytes(StandardCharsets.UTF_8);
+        byte[] key = message.routingKey().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer head = message.properties();
+        ByteBuffer bytes =
+                ByteBuffer.allocate(
+                        StoredMessage.bytes(exchange, key, head.remaining(), message.bodyBytes()));
+        StoredMessage.writePrefix(bytes, exchange, key, head);
+        message.copyBody(bytes);
+        return new StoredMessage(bytes.flip());
     }
 }

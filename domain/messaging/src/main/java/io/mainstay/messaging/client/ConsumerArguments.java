@@ -1,7 +1,5 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
-import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTable;
@@ -13,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses and validates the arguments of `basic.consume`.
-final class ConsumerArguments {
+/// Parses and validates the arguments of a consumer.
+public final class ConsumerArguments<E extends Exception> {
 
     private static final String PRIORITY = "x-priority";
     private static final String FAILOVER = "x-cancel-on-ha-failover";
@@ -24,17 +22,21 @@ final class ConsumerArguments {
     /// Larger than any real timestamp, yet far from overflowing when converted to milliseconds.
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000;
 
-    private ConsumerArguments() {}
+    private final ClientErrors<E> errors;
 
-    static int priority(QueueView queue, FieldTable arguments) throws AmqpException {
+    public ConsumerArguments(ClientErrors<E> errors) {
+        this.errors = errors;
+    }
+
+    public int priority(QueueView queue, FieldTable arguments) throws E {
         Object value = arguments.get(PRIORITY);
         if (value == null) {
             return 0;
         }
         Long number = toLong(value);
         if (number == null) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "invalid arg '%s' for queue '%s' in vhost '%s': \"expected integer, got %s\""
                             .formatted(
                                     PRIORITY,
@@ -47,47 +49,46 @@ final class ConsumerArguments {
 
     /// Validates `x-cancel-on-ha-failover`. The argument has no effect, because leader changes are
     /// transparent to consumers.
-    static void checkFailover(QueueView queue, FieldTable arguments) throws AmqpException {
+    public void checkFailover(QueueView queue, FieldTable arguments) throws E {
         Object value = arguments.get(FAILOVER);
         if (value != null && !(value instanceof Boolean)) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "invalid arg '%s' for %s: {unacceptable_type,%s}"
                             .formatted(
                                     FAILOVER,
-                                    AmqpResourceNames.describe(queue),
+                                    ClientErrors.describe(queue),
                                     FieldTypeNames.name(value)));
         }
     }
 
     /// Enforces RabbitMQ's rules for stream consumers, with its error messages.
-    static void checkStream(QueueView queue, boolean autoAck, int prefetch, FieldTable arguments)
-            throws AmqpException {
+    public void checkStream(QueueView queue, boolean autoAck, int prefetch, FieldTable arguments)
+            throws E {
         if (queue.type() != QueueView.Type.STREAM) {
             return;
         }
-        String description = AmqpResourceNames.describe(queue);
+        String description = ClientErrors.describe(queue);
         if (arguments.get(PRIORITY) != null) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "invalid arg '%s' for %s of queue type rabbit_stream_queue"
                             .formatted(PRIORITY, description));
         }
         if (prefetch == 0) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "consumer prefetch count is not set for '%s'".formatted(description));
         }
         if (autoAck) {
-            throw AmqpResourceNames.unsupportedByStreams("automatic acknowledgement", queue);
+            throw errors.unsupportedByStreams("automatic acknowledgement", queue);
         }
     }
 
     /// Returns the consumer's start offset. It applies to streams only.
     ///
     /// @param nowMs the Unix time that intervals are subtracted from
-    static StreamOffset offset(QueueView queue, FieldTable arguments, long nowMs)
-            throws AmqpException {
+    public StreamOffset offset(QueueView queue, FieldTable arguments, long nowMs) throws E {
         Object value = arguments.get(OFFSET);
         if (value == null || queue.type() != QueueView.Type.STREAM) {
             return new StreamOffset.Next();
@@ -107,10 +108,10 @@ final class ConsumerArguments {
                     value instanceof String text
                             ? "{invalid_stream_offset_arg,{longstr,<<\"%s\">>}}".formatted(text)
                             : "expected first, last, next, an offset, a timestamp, or an interval such as 2h";
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "invalid arg '%s' for %s: %s"
-                            .formatted(OFFSET, AmqpResourceNames.describe(queue), problem));
+                            .formatted(OFFSET, ClientErrors.describe(queue), problem));
         }
         return offset;
     }

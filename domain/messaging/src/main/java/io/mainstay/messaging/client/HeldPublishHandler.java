@@ -1,20 +1,20 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
-import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.HalfMessageStore;
+import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /// Handles transactional (half) messages, whose delivery depends on the publisher's own local
 /// transaction. A message with the header `x-hold` is held until another publish names its message
 /// id in an `x-commit` or `x-rollback` header. Confined to the event loop.
-final class HeldPublishHandler {
+public final class HeldPublishHandler<E extends Exception> {
 
     /// The header's value names the queue that receives a status check for the publisher's group if
     /// no decision arrives.
@@ -23,88 +23,86 @@ final class HeldPublishHandler {
     private static final String COMMIT = "x-commit";
     private static final String ROLLBACK = "x-rollback";
 
-    private final AmqpChannel channel;
+    private final MessagingClient<E> client;
+    private final ClientErrors<E> errors;
 
-    HeldPublishHandler(AmqpChannel channel) {
-        this.channel = channel;
+    public HeldPublishHandler(MessagingClient<E> client) {
+        this.client = client;
+        this.errors = client.errors();
     }
 
-    private static boolean hasHeader(AmqpContent content, String header) {
-        return content.parsedProperties().has(Property.HEADERS)
-                && content.get().get(header) != null;
+    private static boolean hasHeader(MessageProperties properties, String header) {
+        return properties.has(Property.HEADERS) && properties.headers().get(header) != null;
     }
 
     /// Whether the publish is a hold, commit or rollback rather than a plain publish.
-    boolean handles(AmqpContent content) {
-        return hasHeader(content, HOLD)
-                || hasHeader(content, COMMIT)
-                || hasHeader(content, ROLLBACK);
+    public static boolean handles(MessageProperties properties) {
+        return hasHeader(properties, HOLD)
+                || hasHeader(properties, COMMIT)
+                || hasHeader(properties, ROLLBACK);
     }
 
-    static boolean isHold(AmqpContent content) {
-        return hasHeader(content, HOLD);
+    public static boolean isHold(MessageProperties properties) {
+        return hasHeader(properties, HOLD);
     }
 
     /// A hold, commit or rollback to execute.
-    interface Request {
+    public interface Request {
 
         /// @param done receives whether the message or the decision was stored
         void execute(Consumer<Boolean> done);
     }
 
     /// @param confirming whether the channel is in confirm mode
-    Request parseRequest(AmqpContent content, boolean confirming) throws AmqpException {
+    public Request parseRequest(
+            OutgoingMessage content, MessageProperties properties, boolean confirming) throws E {
         if (!confirming) {
             // Without confirms, the publisher could proceed although the message was never stored.
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "%s, %s and %s require a channel in confirm mode"
                             .formatted(HOLD, COMMIT, ROLLBACK));
         }
-        HalfMessageStore heldMessages =
-                channel.connection()
-                        .shared()
-                        .heldMessages()
-                        .in(channel.connection().user().requireHome());
-        if (hasHeader(content, HOLD)) {
-            HalfMessageStore.PreparedMessage message = toHeldMessage(content);
+        HalfMessageStore heldMessages = client.services().heldMessages().in(client.requireHome());
+        if (hasHeader(properties, HOLD)) {
+            HalfMessageStore.PreparedMessage message = toHeldMessage(content, properties);
             return done -> heldMessages.prepare(message, done);
         }
-        boolean commit = hasHeader(content, COMMIT);
-        String id = String.valueOf(content.get().get(commit ? COMMIT : ROLLBACK));
+        boolean commit = hasHeader(properties, COMMIT);
+        String id = String.valueOf(properties.headers().get(commit ? COMMIT : ROLLBACK));
         return done -> heldMessages.resolve(id, commit, done);
     }
 
-    private HalfMessageStore.PreparedMessage toHeldMessage(AmqpContent content)
-            throws AmqpException {
-        MessageProperties properties = content.parsedProperties();
+    private HalfMessageStore.PreparedMessage toHeldMessage(
+            OutgoingMessage content, MessageProperties properties) throws E {
+
         String id = properties.messageId();
         if (id == null || !id.matches("[\\p{Graph}&&\\p{ASCII}]{1,128}")) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "a message with %s requires a message_id of 1 to 128 printable characters without spaces, which identifies it on commit"
                             .formatted(HOLD));
         }
-        if (content.retainedBytes() > HalfMessageStore.MAX_BYTES) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+        if (properties.bytes().remaining() + content.bodyBytes() > HalfMessageStore.MAX_BYTES) {
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "a message with %s must not exceed %s bytes"
                             .formatted(HOLD, HalfMessageStore.MAX_BYTES));
         }
         // The status check is published through the default exchange.
-        channel.connection().permissions().checkExchange(Operation.WRITE, "");
+        client.permissions().checkExchange(Operation.WRITE, "");
         FieldTable headers = properties.headers();
         if (headers.get("CC") != null || headers.get("BCC") != null) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
+            throw errors.create(
+                    ClientErrors.Kind.INVALID,
                     "a message with %s must not have a CC or BCC header".formatted(HOLD));
         }
         byte[] body = new byte[content.bodyBytes()];
-        content.bodyCopy().get(body);
+        content.copyBody(ByteBuffer.wrap(body));
         return new HalfMessageStore.PreparedMessage(
                 id,
-                channel.connection().peer().vhost(),
-                channel.connection().peer().user(),
+                client.identity().vhost(),
+                client.identity().user().name(),
                 String.valueOf(headers.get(HOLD)),
                 new ComposedMessage(
                         content.exchange(),

@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.head.messaging;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
@@ -7,8 +7,6 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.UserTags;
-import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.TopologyView;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// A node without users allows everything. An ADMIN has full access to any virtual host where it
 /// has no explicit permission entry. A client that a network rule admits has full access to the
 /// virtual host of the rule's namespace, and none to others.
-final class AmqpUser implements ClientUser {
+public final class MessagingUser implements ClientUser {
 
     private final Authenticator users;
     private final Principal loginUser;
@@ -38,7 +36,7 @@ final class AmqpUser implements ClientUser {
     private boolean authDisabled;
 
     /// @param loginUser the user that opened the connection
-    AmqpUser(Authenticator users, Principal loginUser, String vhost) {
+    public MessagingUser(Authenticator users, Principal loginUser, String vhost) {
 
         this.users = users;
         this.loginUser = loginUser;
@@ -61,26 +59,18 @@ final class AmqpUser implements ClientUser {
         return currentUser() != null;
     }
 
-    boolean isRevokedNetworkClient() {
+    public boolean isRevokedNetworkClient() {
         return loginUser.networkClient() != null && !exists();
     }
 
-    /// Returns the namespace of the user's locks and half messages.
-    ///
-    /// @throws AmqpException if it has changed since the connection was opened
-    String requireHome() throws AmqpException {
+    @Override
+    public @Nullable String home() {
         Principal current = currentUser();
-        if (current != null && !current.home().equals(loginUser.home())) {
-            throw new AmqpException(
-                    ReplyCode.ACCESS_REFUSED,
-                    "the home namespace of user '%s' has changed: open a new connection"
-                            .formatted(loginUser.name()));
-        }
-        return loginUser.home();
+        return current == null || current.home().equals(loginUser.home()) ? loginUser.home() : null;
     }
 
-    /// Whether the user may publish with another user's `user_id`.
-    boolean canImpersonate() {
+    @Override
+    public boolean canImpersonate() {
         Principal current = currentUser();
         return current != null && current.tags().contains(UserTags.IMPERSONATOR);
     }

@@ -1,10 +1,10 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /// A counter written by one event loop. Any thread may read it and may see a slightly stale value.
-final class SingleWriterCounter {
+public final class SingleWriterCounter {
 
     private static final VarHandle VALUE;
 
@@ -21,15 +21,15 @@ final class SingleWriterCounter {
     @SuppressWarnings("unused") // accessed through VALUE
     private long value;
 
-    void add(long delta) {
+    public void add(long delta) {
         set(get() + delta);
     }
 
-    void set(long next) {
+    public void set(long next) {
         VALUE.setOpaque(this, next);
     }
 
-    long get() {
+    public long get() {
         return (long) VALUE.getOpaque(this);
     }
 }

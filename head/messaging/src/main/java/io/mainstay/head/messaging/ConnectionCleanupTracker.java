@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.head.messaging;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /// Tracks closed connections that still hold resources, such as an exclusive queue or a slot of a
 /// user's connection limit. A client that connects right afterwards, usually the same one, waits
 /// for the cleanup instead of being rejected. Thread-safe.
-final class ConnectionCleanupTracker {
+public final class ConnectionCleanupTracker {
 
     /// Longer than any cleanup takes on a healthy node.
     private static final long MAX_WAIT_MS = 5_000;
@@ -28,7 +28,7 @@ final class ConnectionCleanupTracker {
     /// Registers a closed connection.
     ///
     /// @param done completes when the connection has released all its resources
-    void register(CompletableFuture<Void> done) {
+    public void register(CompletableFuture<Void> done) {
         pendingCleanups.add(done);
         done.whenComplete((ignored, error) -> pendingCleanups.remove(done));
     }
@@ -38,7 +38,7 @@ final class ConnectionCleanupTracker {
     ///
     /// @param callerLoop the caller's event loop; the other loops are in the same group
     /// @param then runs on any thread, after [#MAX_WAIT_MS] at the latest
-    void awaitCleanup(EventExecutor callerLoop, Runnable then) {
+    public void awaitCleanup(EventExecutor callerLoop, Runnable then) {
         EventExecutorGroup parent = callerLoop.parent();
         EventExecutorGroup loops = parent == null ? callerLoop : parent;
         List<CompletableFuture<Void>> polled = new ArrayList<>();

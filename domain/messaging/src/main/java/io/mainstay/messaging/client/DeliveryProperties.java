@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueView;
@@ -9,14 +9,14 @@ import java.nio.ByteBuffer;
 
 /// Builds the properties that a consumer receives: the stored ones, plus the headers that RabbitMQ
 /// adds for the queue type.
-final class DeliveryProperties {
+public final class DeliveryProperties {
 
     private static final String DELIVERY_COUNT = "x-delivery-count";
     private static final String STREAM_OFFSET = "x-stream-offset";
 
     private DeliveryProperties() {}
 
-    static ByteBuffer of(QueueView queue, Delivery delivery) {
+    public static ByteBuffer of(QueueView queue, Delivery delivery) {
         ByteBuffer stored = delivery.message().properties();
         return switch (queue.type()) {
             case CLASSIC, DELAYED -> stored;

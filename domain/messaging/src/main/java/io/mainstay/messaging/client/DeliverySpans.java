@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpan;
@@ -6,23 +6,24 @@ import io.mainstay.messaging.api.MessageSpan.Outcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.netty.util.collection.LongObjectHashMap;
-import io.netty.util.collection.LongObjectMap;
+
+import org.agrona.collections.Long2ObjectHashMap;
 
 /// Tracks the tracing spans of a channel's unacked deliveries by delivery tag. Confined to the
 /// event loop.
-final class DeliverySpans {
+public final class DeliverySpans {
 
     private final MessageSpanFactory traces;
-    private final LongObjectMap<MessageSpan> unsettled = new LongObjectHashMap<>();
+    private final Long2ObjectHashMap<MessageSpan> unsettled = new Long2ObjectHashMap<>();
 
-    DeliverySpans(MessageSpanFactory traces) {
+    public DeliverySpans(MessageSpanFactory traces) {
         this.traces = traces;
     }
 
     /// @param method see [MessageSpanFactory#startDelivery]
     /// @param autoAck whether the delivery is already settled
-    void onDelivered(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
+    public void onDelivered(
+            QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         MessageSpan span = traces.startDelivery(queue, delivery, method, tag);
         if (span == null) {
             return;
@@ -34,7 +35,7 @@ final class DeliverySpans {
         }
     }
 
-    void onSettled(long tag, Settlement settlement) {
+    public void onSettled(long tag, Settlement settlement) {
         MessageSpan span = unsettled.remove(tag);
         if (span != null) {
             span.end(
@@ -47,7 +48,7 @@ final class DeliverySpans {
     }
 
     /// Ends all open spans as requeued.
-    void onChannelClosed() {
+    public void onChannelClosed() {
         unsettled.values().forEach(span -> span.end(Outcome.REQUEUED));
         unsettled.clear();
     }

@@ -1,0 +1,54 @@
+package io.mainstay.messaging.client;
+
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.client.ClientErrors.Kind;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.CompletionException;
+
+/// A failed request of a [BrokerClient]. A protocol maps the kind to its own error code, and shows the message to the client.
+public final class ClientException extends Exception {
+    private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(ClientException.class);
+
+    private final Kind kind;
+
+    public ClientException(Kind kind, String message) {
+        // Client errors are expected, so skip the stack trace.
+        super(message, null, false, false);
+        this.kind = kind;
+    }
+
+    /// Unwraps the failure of a future. Any other exception is a bug, and is logged.
+    public static ClientException of(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof ClientException known) {
+            return known;
+        }
+        LOG.error("Request of a messaging client failed", failure);
+        return new ClientException(Kind.UNKNOWN, "internal error: see the node's log");
+    }
+
+    public static ClientException of(TopologyOutcome.Reason reason, String message) {
+        return new ClientException(
+                switch (reason) {
+                    case NOT_FOUND -> Kind.NOT_FOUND;
+                    case PRECONDITION_FAILED, COMMAND_INVALID -> Kind.INVALID;
+                    case ACCESS_REFUSED -> Kind.ACCESS_REFUSED;
+                    case RESOURCE_LOCKED -> Kind.QUEUE_LOCKED;
+                    case INACCESSIBLE, UNAVAILABLE -> Kind.UNAVAILABLE;
+                },
+                message);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

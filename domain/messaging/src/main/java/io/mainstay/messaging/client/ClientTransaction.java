@@ -1,0 +1,178 @@
+package io.mainstay.messaging.client;
+
+import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.MessageSpan;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.ClientErrors.Kind;
+import io.mainstay.messaging.client.ClientPublisher.Admitted;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// Buffers publishes and settlements until a commit; see [QueueSession#commit] for what is atomic. It ends with one commit or rollback.
+public final class ClientTransaction {
+    /// The open transactions of a connection, which share its limits.
+    static final class Budget {
+        final Set<ClientTransaction> open = new HashSet<>();
+        private long items;
+        private long bytes;
+    }
+
+    private record Settled(
+            ClientConsumer consumer, long tag, long sequence, Settlement settlement) {}
+
+    private final BrokerClient client;
+    private final Budget budget;
+    private final GatedCommitter committer;
+    private final List<Admitted> publishes = new ArrayList<>();
+    private final List<Settled> settlements = new ArrayList<>();
+    private long bytes;
+    private boolean ended;
+
+    ClientTransaction(BrokerClient client, Budget budget) {
+        this.client = client;
+        this.budget = budget;
+        this.committer = new GatedCommitter(client.core, client::isClosed);
+    }
+
+    /// Authorizes, routes and buffers a message.
+    ///
+    /// @return false if it is routed to no queue
+    public boolean publish(ComposedMessage message) throws ClientException {
+        checkCapacity();
+        if (HeldPublishHandler.handles(message.decodedProperties())
+                || ClientPublisher.isDirectReply(message)) {
+            throw new ClientException(
+                    Kind.UNSUPPORTED,
+                    "a transaction cannot contain direct replies, or messages with x-hold, x-commit or x-rollback");
+        }
+        Admitted admitted = client.publisher().admit(message, null, false);
+        publishes.add(admitted);
+        long size =
+                (long) message.bodyBytes()
+                        + message.properties().remaining()
+                        + (long) Long.BYTES * admitted.targets().size();
+        bytes += size;
+        budget.bytes += size;
+        budget.items++;
+        return !admitted.targets().isEmpty();
+    }
+
+    /// Buffers a settlement; see [ClientConsumer#settle].
+    public boolean settle(
+            ClientConsumer consumer, long tag, boolean multiple, Settlement settlement)
+            throws ClientException {
+        checkCapacity();
+        // A stream never redelivers to the same reader.
+        Settlement effective =
+                consumer.queue().type() == QueueView.Type.STREAM ? Settlement.ACK : settlement;
+        return consumer.remove(
+                tag,
+                multiple,
+                (removed, _, sequence) -> {
+                    settlements.add(new Settled(consumer, removed, sequence, effective));
+                    budget.items++;
+                });
+    }
+
+    private void checkCapacity() throws ClientException {
+        if (ended) {
+            throw endedError();
+        }
+        long maxBytes = client.core.services().transactionMaxBytes();
+        if (budget.items >= ClientQuotas.TRANSACTION_ITEMS || budget.bytes >= maxBytes) {
+            throw new ClientException(
+                    Kind.LIMIT_REACHED,
+                    "the connection's open transactions exceed the limit of %s messages or %s bytes"
+                            .formatted(ClientQuotas.TRANSACTION_ITEMS, maxBytes));
+        }
+    }
+
+    private static ClientException endedError() {
+        return new ClientException(Kind.INVALID, "the transaction has already ended");
+    }
+
+    /// If the commit fails, the deliveries that it did not settle are requeued.
+    public CompletableFuture<Void> commit() {
+        if (ended) {
+            return CompletableFuture.failedFuture(endedError());
+        }
+        ended = true;
+        List<Transaction.PendingPublish> routed = new ArrayList<>();
+        for (Admitted admitted : publishes) {
+            if (client.publisher().recordRouting(admitted)) {
+                routed.add(new Transaction.PendingPublish(admitted.message(), admitted.targets()));
+            }
+        }
+        List<Transaction.PendingSettlement> settled =
+                settlements.stream()
+                        .map(
+                                each ->
+                                        new Transaction.PendingSettlement(
+                                                each.consumer.queue(),
+                                                each.consumer.handle(),
+                                                each.sequence,
+                                                each.settlement))
+                        .toList();
+        client.flush();
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        if (routed.isEmpty() && settled.isEmpty()) {
+            onCommitted(true, result);
+        } else {
+            committer.commit(
+                    new Transaction(routed, settled), success -> onCommitted(success, result));
+        }
+        return result;
+    }
+
+    private void onCommitted(boolean success, CompletableFuture<Void> result) {
+        publishes.forEach(each -> PublishSpans.onCommitCompleted(each.span(), success));
+        if (success) {
+            settlements.forEach(each -> each.consumer.onSettled(each.tag, each.settlement));
+            release();
+            result.complete(null);
+        } else {
+            restoreDeliveries();
+            settlements.forEach(each -> each.consumer.settle(each.tag, false, Settlement.REQUEUE));
+            release();
+            result.completeExceptionally(
+                    new ClientException(
+                            Kind.UNKNOWN, "the commit failed, and may have taken effect"));
+        }
+    }
+
+    /// Drops the messages. The deliveries are unacked again under their tags, or requeued if their consumer has closed.
+    public void rollback() {
+        if (!ended) {
+            ended = true;
+            publishes.forEach(
+                    each -> PublishSpans.end(each.span(), MessageSpan.Outcome.ROLLED_BACK));
+            restoreDeliveries();
+            settlements.forEach(each -> each.consumer.requeueIfClosed());
+            release();
+        }
+    }
+
+    private void restoreDeliveries() {
+        settlements.reversed().forEach(each -> each.consumer.restore(each.tag, each.sequence));
+    }
+
+    /// The commit of a closed connection may never get a result.
+    void abandon() {
+        rollback();
+        committer.leaveGate();
+    }
+
+    private void release() {
+        budget.open.remove(this);
+        budget.items -= publishes.size() + settlements.size();
+        budget.bytes -= bytes;
+        publishes.clear();
+        settlements.clear();
+    }
+}

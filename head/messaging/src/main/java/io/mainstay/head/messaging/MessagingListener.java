@@ -1,0 +1,79 @@
+package io.mainstay.head.messaging;
+
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.client.ClientServices;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Set;
+
+import javax.net.ssl.SSLSession;
+
+/// The services and login rules of one messaging protocol. All protocols share `services` and `cleanupTracker`.
+///
+/// @param loopbackUsers users that may connect from localhost only
+public record MessagingListener(
+        ClientProtocol protocol,
+        ClientServices services,
+        ConnectionCleanupTracker cleanupTracker,
+        Authenticator authenticator,
+        Set<String> loopbackUsers,
+        Clock clock,
+        String nodeName) {
+
+    /// Sockets allowed beyond the connection limit, for clients that are in the handshake or about to be rejected for exceeding the limit.
+    private static final int SPARE_SOCKETS = 1024;
+
+    /// Call it when a head starts, not while it is prepared.
+    public static MessagingListener of(HeadContext context, ClientProtocol protocol) {
+        MessagingListener shared = context.services().get(MessagingListener.class);
+        return new MessagingListener(
+                protocol,
+                shared.services,
+                shared.cleanupTracker,
+                context.authenticator(protocol),
+                shared.loopbackUsers,
+                shared.clock,
+                shared.nodeName);
+    }
+
+    public Messaging messaging() {
+        return services.messaging();
+    }
+
+    public int messageMaxBytes() {
+        return services.messageMaxBytes();
+    }
+
+    public int maxSockets() {
+        return services.quotas().maxConnections() + SPARE_SOCKETS;
+    }
+
+    public MessagingLogin newLogin(@Nullable SocketAddress remote, @Nullable SSLSession tls) {
+        boolean loopback =
+                remote instanceof InetSocketAddress address
+                        && address.getAddress().isLoopbackAddress();
+        return new MessagingLogin(
+                authenticator,
+                loopbackUsers,
+                loopback,
+                new ClientLogin(authenticator, remote, tls));
+    }
+
+    /// Notifies the [MessagingSocket]s of all protocols that the resource alarm was raised or cleared.
+    public void onAlarmChanged() {
+        for (ClientConnection connection : messaging().clients().connections()) {
+            if (connection instanceof ListedConnection listed) {
+                listed.onAlarmChanged();
+            }
+        }
+    }
+}

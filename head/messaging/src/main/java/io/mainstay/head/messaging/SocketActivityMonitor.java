@@ -1,0 +1,99 @@
+package io.mainstay.head.messaging;
+
+import io.mainstay.messaging.client.SingleWriterCounter;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.ReferenceCountUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Counts the bytes of a [MessagingSocket], sends heartbeats while it is idle, and reports a client that has stopped sending. Any byte counts as a heartbeat. Confined to the event loop, except for the counts.
+final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnable {
+    private static final long MIN_CHECK_MS = 50;
+
+    /// A timeout is detected at most a sixth late.
+    private static final int CHECKS_PER_TIMEOUT = 6;
+
+    private final MessagingSocket socket;
+    final SingleWriterCounter bytesIn = new SingleWriterCounter();
+    final SingleWriterCounter bytesOut = new SingleWriterCounter();
+    private @Nullable Future<?> timer;
+
+    // Counted in checks, so that a stall of this node does not count against the client. A limit of
+    // 0 is off.
+    private int sendAfter;
+    private int timeoutAfter;
+    private int sinceWrite;
+    private int sinceRead;
+
+    SocketActivityMonitor(MessagingSocket socket) {
+        this.socket = socket;
+    }
+
+    void start(long sendMs, long timeoutMs) {
+        stop();
+        long checkMs =
+                Math.min(
+                        sendMs > 0 ? sendMs / 2 : Long.MAX_VALUE,
+                        timeoutMs > 0
+                                ? Math.ceilDiv(timeoutMs, CHECKS_PER_TIMEOUT)
+                                : Long.MAX_VALUE);
+        if (checkMs == Long.MAX_VALUE) {
+            return;
+        }
+        checkMs = Math.max(MIN_CHECK_MS, checkMs);
+        sendAfter = sendMs > 0 ? Math.clamp(sendMs / checkMs - 1, 1, Integer.MAX_VALUE) : 0;
+        timeoutAfter = Math.clamp(Math.ceilDiv(timeoutMs, checkMs), 0, Integer.MAX_VALUE);
+        timer =
+                socket.channel()
+                        .eventLoop()
+                        .scheduleWithFixedDelay(this, checkMs, checkMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void run() {
+        // Pending output already serves as a heartbeat.
+        if (sendAfter > 0 && ++sinceWrite >= sendAfter && socket.channel().isWritable()) {
+            socket.sendHeartbeat();
+        }
+        sinceRead = socket.isReadPaused() ? 0 : sinceRead + 1;
+        if (timeoutAfter > 0 && sinceRead > timeoutAfter) {
+            stop();
+            socket.onHeartbeatTimeout();
+        }
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof ByteBuf bytes) {
+            bytesIn.add(bytes.readableBytes());
+        }
+        sinceRead = 0;
+        if (socket.isClosing()) {
+            ReferenceCountUtil.release(message);
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (message instanceof ByteBuf bytes) {
+            bytesOut.add(bytes.readableBytes());
+        }
+        sinceWrite = 0;
+        context.write(message, promise);
+    }
+}
