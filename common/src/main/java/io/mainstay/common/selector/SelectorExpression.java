@@ -9,19 +9,19 @@ import java.util.function.Predicate;
 
 /// A node of a selector's syntax tree.
 sealed interface SelectorExpression {
-    /// Returns a `Boolean`, `Long`, `Double` or `String`; `null` means unknown.
-    @Nullable Object evaluate(Function<String, @Nullable String> properties);
+    /// Returns a literal, a property or a result; `null` means unknown.
+    @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties);
 
     record Literal(Object value) implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             return value;
         }
     }
 
     record Property(String name) implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             return properties.apply(name);
         }
     }
@@ -30,7 +30,7 @@ sealed interface SelectorExpression {
     record Junction(boolean decisive, List<SelectorExpression> operands)
             implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             Boolean result = !decisive;
             for (SelectorExpression operand : operands) {
                 Object value = operand.evaluate(properties);
@@ -46,7 +46,7 @@ sealed interface SelectorExpression {
 
     record Not(SelectorExpression operand) implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             Object value = operand.evaluate(properties);
             return value == null ? null : !value.equals(true);
         }
@@ -54,7 +54,7 @@ sealed interface SelectorExpression {
 
     record IsNull(SelectorExpression operand) implements SelectorExpression {
         @Override
-        public Object evaluate(Function<String, @Nullable String> properties) {
+        public Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             return operand.evaluate(properties) == null;
         }
     }
@@ -62,7 +62,7 @@ sealed interface SelectorExpression {
     /// Converts a string to the other operand's type. As in ActiveMQ and RocketMQ, a missing right operand is a value that equals only a missing one.
     record Equal(SelectorExpression left, SelectorExpression right) implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             Object a = left.evaluate(properties);
             Object b = right.evaluate(properties);
             if (b == null) {
@@ -80,11 +80,24 @@ sealed interface SelectorExpression {
         }
     }
 
+    /// Applies one of the [JmsOperators].
+    record Binary(
+            SelectorExpression left,
+            JmsOperators.Operator operator,
+            SelectorExpression right,
+            boolean isCondition)
+            implements SelectorExpression {
+        @Override
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
+            return operator.apply(left.evaluate(properties), right.evaluate(properties));
+        }
+    }
+
     /// Compares two numbers.
     record Ordering(SelectorExpression left, IntPredicate sign, SelectorExpression right)
             implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             return compare(left.evaluate(properties), right.evaluate(properties), sign);
         }
     }
@@ -94,7 +107,7 @@ sealed interface SelectorExpression {
             SelectorExpression operand, Predicate<String> test, @Nullable Boolean otherwise)
             implements SelectorExpression {
         @Override
-        public @Nullable Object evaluate(Function<String, @Nullable String> properties) {
+        public @Nullable Object evaluate(Function<String, ? extends @Nullable Object> properties) {
             if (operand.evaluate(properties) instanceof String value) {
                 return test.test(value);
             }

@@ -23,23 +23,21 @@ final class SelectorLexer {
     private static final Pattern SIGNED_DECIMAL = Pattern.compile("[+-]?" + DECIMAL);
     private static final Pattern TOKEN =
             Pattern.compile("([a-zA-Z_$][\\w$]*+)|(" + DECIMAL + ")[lL]?|<>|[<>]=?|[=(),+-]");
+    private static final Pattern JMS_TOKEN =
+            Pattern.compile(
+                    "(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+)|(0[xX]\\p{XDigit}++|"
+                            + DECIMAL
+                            + "[fFdD]?)[lL]?|<>|[<>]=?|[=(),+*/%-]");
+    private static final Pattern HEX_OR_OCTAL = Pattern.compile("-?0(?:[xX]\\p{XDigit}++|\\d++)");
     private static final Pattern IGNORED = Pattern.compile("\\s++|--[^\\r\\n]*+|(?s:/\\*.*?\\*/)");
     private static final Set<String> KEYWORDS =
-            Set.of(
-                    "NOT",
-                    "AND",
-                    "OR",
-                    "BETWEEN",
-                    "IN",
-                    "TRUE",
-                    "FALSE",
-                    "NULL",
-                    "IS",
-                    "CONTAINS",
-                    "STARTSWITH",
-                    "ENDSWITH");
+            Set.of("NOT", "AND", "OR", "BETWEEN", "IN", "TRUE", "FALSE", "NULL", "IS");
+    private static final Set<String> ROCKETMQ_KEYWORDS =
+            Set.of("CONTAINS", "STARTSWITH", "ENDSWITH");
+    private static final Set<String> JMS_KEYWORDS = Set.of("LIKE", "ESCAPE");
 
     private final String text;
+    private final Set<String> dialectKeywords;
     private final Matcher tokens;
     private final Matcher ignored;
     private int start;
@@ -47,9 +45,10 @@ final class SelectorLexer {
     private Kind kind = Kind.END;
     private String token = "";
 
-    SelectorLexer(String text) {
+    SelectorLexer(String text, boolean isJms) {
+        this.dialectKeywords = isJms ? JMS_KEYWORDS : ROCKETMQ_KEYWORDS;
         this.text = text;
-        this.tokens = TOKEN.matcher(text);
+        this.tokens = (isJms ? JMS_TOKEN : TOKEN).matcher(text);
         this.ignored = IGNORED.matcher(text);
         advance();
     }
@@ -67,6 +66,22 @@ final class SelectorLexer {
             }
         }
         return Double.valueOf(number);
+    }
+
+    /// Like [#parseNumber], for a signed number token in Java's syntax.
+    static @Nullable Number parseJavaLiteral(String token) {
+        if (HEX_OR_OCTAL.matcher(token).matches()) {
+            try {
+                return Long.decode(token);
+            } catch (NumberFormatException outOfRange) {
+                return null;
+            }
+        }
+        return switch (token.charAt(token.length() - 1)) {
+            case 'f', 'F' -> Float.valueOf(token);
+            case 'd', 'D' -> Double.valueOf(token);
+            default -> parseNumber(token);
+        };
     }
 
     Kind kind() {
@@ -114,7 +129,9 @@ final class SelectorLexer {
         } else if (tokens.region(start, text.length()).lookingAt()) {
             end = tokens.end();
             String symbol = tokens.group().toUpperCase(Locale.ROOT);
-            if (tokens.group(1) != null && !KEYWORDS.contains(symbol)) {
+            if (tokens.group(1) != null
+                    && !KEYWORDS.contains(symbol)
+                    && !dialectKeywords.contains(symbol)) {
                 kind = Kind.NAME;
                 token = tokens.group(1);
             } else if (tokens.group(2) != null) {

@@ -1,5 +1,6 @@
 package io.mainstay.common.selector;
 
+import io.mainstay.common.selector.SelectorExpression.Binary;
 import io.mainstay.common.selector.SelectorExpression.Equal;
 import io.mainstay.common.selector.SelectorExpression.IsNull;
 import io.mainstay.common.selector.SelectorExpression.Junction;
@@ -30,13 +31,17 @@ import java.util.function.Supplier;
 ///           | (CONTAINS | STARTSWITH | ENDSWITH) string
 /// value     = name | string | [+ | -] number | TRUE | FALSE | "(" or ")"
 /// ```
+/// The JMS dialect has `LIKE string [ESCAPE string]` instead of the substring tests, and
+/// arithmetic (`+ - * / %`) wherever a predicate has a value.
 final class SelectorParser {
+    private final boolean isJms;
     private final SelectorLexer lexer;
     private int depth;
     private int predicates;
 
-    SelectorParser(String text) {
-        this.lexer = new SelectorLexer(text);
+    SelectorParser(String text, boolean isJms) {
+        this.isJms = isJms;
+        this.lexer = new SelectorLexer(text, isJms);
     }
 
     Selector parse() {
@@ -73,15 +78,20 @@ final class SelectorParser {
         return expression;
     }
 
-    private SelectorExpression predicate() {
-        if (++predicates > Selector.MAX_PREDICATES) {
+    private void addPredicates(int count) {
+        predicates += count;
+        if (predicates > Selector.MAX_PREDICATES) {
             throw lexer.error("more than %d conditions; use IN".formatted(Selector.MAX_PREDICATES));
         }
-        SelectorExpression left = value();
+    }
+
+    private SelectorExpression predicate() {
+        addPredicates(1);
+        SelectorExpression left = operand();
         if (lexer.accept("=")) {
-            return new Equal(left, value());
+            return equal(left);
         } else if (lexer.accept("<>")) {
-            return new Not(new Equal(left, value()));
+            return new Not(equal(left));
         } else if (lexer.accept("<")) {
             return ordering(left, sign -> sign < 0);
         } else if (lexer.accept("<=")) {
@@ -100,7 +110,11 @@ final class SelectorParser {
 
     private SelectorExpression test(SelectorExpression left, boolean isNegated) {
         if (lexer.accept("BETWEEN")) {
-            return negateIf(isNegated, between(left, isNegated));
+            return isJms
+                    ? typedBetween(left, isNegated)
+                    : negateIf(isNegated, between(left, isNegated));
+        } else if (lexer.accept("LIKE")) {
+            return negateIf(isNegated, like(left));
         } else if (lexer.accept("IN")) {
             return negateIf(isNegated, new StringTest(left, strings()::contains, null));
         } else if (lexer.accept("CONTAINS")) {
@@ -110,15 +124,18 @@ final class SelectorParser {
         } else if (lexer.accept("ENDSWITH")) {
             return substring(left, isNegated, suffix -> value -> value.endsWith(suffix));
         } else if (isNegated) {
-            throw lexer.error("expected BETWEEN, IN, CONTAINS, STARTSWITH or ENDSWITH");
+            throw lexer.error(
+                    isJms
+                            ? "expected BETWEEN, IN or LIKE"
+                            : "expected BETWEEN, IN, CONTAINS, STARTSWITH or ENDSWITH");
         }
         return left;
     }
 
     private SelectorExpression between(SelectorExpression left, boolean mayBeEmpty) {
-        Ordering low = ordering(left, sign -> sign >= 0);
+        Ordering low = new Ordering(numeric(left), sign -> sign >= 0, numeric(value()));
         lexer.expect("AND");
-        Ordering high = ordering(left, sign -> sign <= 0);
+        Ordering high = new Ordering(left, sign -> sign <= 0, numeric(value()));
         if (!mayBeEmpty
                 && Boolean.TRUE.equals(
                         new Ordering(low.right(), sign -> sign > 0, high.right())
@@ -151,8 +168,68 @@ final class SelectorParser {
         return strings;
     }
 
-    private Ordering ordering(SelectorExpression left, IntPredicate sign) {
-        return new Ordering(numeric(left), sign, numeric(value()));
+    private SelectorExpression typedBetween(SelectorExpression left, boolean isNegated) {
+        SelectorExpression low = ordering(left, sign -> (sign >= 0) != isNegated);
+        lexer.expect("AND");
+        return new Junction(
+                isNegated, List.of(low, ordering(left, sign -> (sign <= 0) != isNegated)));
+    }
+
+    private SelectorExpression like(SelectorExpression left) {
+        String text = lexer.take(Kind.STRING, "a pattern");
+        String escape = lexer.accept("ESCAPE") ? lexer.take(Kind.STRING, "a string") : null;
+        if (escape != null && escape.length() != 1) {
+            throw lexer.error("ESCAPE needs one character");
+        }
+        LikePattern pattern = new LikePattern(text, escape == null ? -1 : escape.charAt(0));
+        addPredicates(pattern.cost());
+        return new Binary(
+                left,
+                (value, _) ->
+                        value == null
+                                ? null
+                                : value instanceof String string && pattern.test(string),
+                new Literal(text),
+                true);
+    }
+
+    private SelectorExpression equal(SelectorExpression left) {
+        return isJms
+                ? new Binary(left, JmsOperators::equal, operand(), true)
+                : new Equal(left, operand());
+    }
+
+    private SelectorExpression ordering(SelectorExpression left, IntPredicate sign) {
+        return isJms
+                ? new Binary(numeric(left), JmsOperators.ordering(sign), numeric(operand()), true)
+                : new Ordering(numeric(left), sign, numeric(operand()));
+    }
+
+    private SelectorExpression operand() {
+        return isJms ? arithmetic("+-", () -> arithmetic("*/%", this::value)) : value();
+    }
+
+    private SelectorExpression arithmetic(String symbols, Supplier<SelectorExpression> term) {
+        SelectorExpression result = term.get();
+        for (char symbol = acceptAny(symbols); symbol != 0; symbol = acceptAny(symbols)) {
+            result = calculation(result, symbol, term.get());
+        }
+        return result;
+    }
+
+    /// Returns 0 if the next token is none of the symbols.
+    private char acceptAny(String symbols) {
+        for (int i = 0; i < symbols.length(); i++) {
+            if (lexer.accept(symbols.substring(i, i + 1))) {
+                return symbols.charAt(i);
+            }
+        }
+        return 0;
+    }
+
+    private Binary calculation(SelectorExpression left, char symbol, SelectorExpression right) {
+        addPredicates(1);
+        return new Binary(numeric(left), JmsOperators.arithmetic(symbol), numeric(right), false);
     }
 
     private SelectorExpression value() {
@@ -174,8 +251,13 @@ final class SelectorParser {
                 : new Property(lexer.take(Kind.NAME, "a property or a value"));
     }
 
-    private Literal number(String sign) {
-        Number number = SelectorLexer.parseNumber(sign + lexer.take(Kind.NUMBER, "a number"));
+    private SelectorExpression number(String sign) {
+        if (isJms && lexer.kind() != Kind.NUMBER) {
+            return calculation(new Literal(sign.isEmpty() ? 1L : -1L), '*', nested(this::value));
+        }
+        String token = sign + lexer.take(Kind.NUMBER, "a number");
+        Number number =
+                isJms ? SelectorLexer.parseJavaLiteral(token) : SelectorLexer.parseNumber(token);
         if (number == null || Double.isInfinite(number.doubleValue())) {
             throw lexer.error("the number is out of range");
         }
@@ -183,14 +265,17 @@ final class SelectorParser {
     }
 
     private SelectorExpression numeric(SelectorExpression operand) {
-        if (operand instanceof Property || operand instanceof Literal(Number _)) {
+        if (operand instanceof Property
+                || operand instanceof Literal(Number _)
+                || isArithmetic(operand)) {
             return operand;
         }
-        throw lexer.error("only numbers and properties can be ordered");
+        throw lexer.error("expected a number or a property");
     }
 
     private SelectorExpression condition(SelectorExpression operand) {
-        if (operand instanceof Literal literal && !(literal.value() instanceof Boolean)) {
+        if (isArithmetic(operand)
+                || (operand instanceof Literal literal && !(literal.value() instanceof Boolean))) {
             throw lexer.error("expected a condition, not a value");
         }
         return operand;
@@ -198,5 +283,9 @@ final class SelectorParser {
 
     private static SelectorExpression negateIf(boolean isNegated, SelectorExpression expression) {
         return isNegated ? new Not(expression) : expression;
+    }
+
+    private static boolean isArithmetic(SelectorExpression expression) {
+        return expression instanceof Binary binary && !binary.isCondition();
     }
 }

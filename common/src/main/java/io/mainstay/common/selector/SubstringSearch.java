@@ -26,10 +26,18 @@ final class SubstringSearch implements Predicate<String> {
 
     @Override
     public boolean test(String text) {
+        return endOfMatch(text, 0) >= 0;
+    }
+
+    /// Returns the index after the first match that starts at or after `from`, or -1.
+    int endOfMatch(String text, int from) {
         int matched = 0;
-        for (int i = 0; i < text.length() && matched < prefixes.length; i++) {
+        for (int i = from; i < text.length(); i++) {
             matched = extend(matched, text.charAt(i));
+            if (matched == prefixes.length) {
+                return i + 1;
+            }
         }
-        return matched == prefixes.length;
+        return -1;
     }
 }

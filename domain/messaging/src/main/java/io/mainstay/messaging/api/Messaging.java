@@ -11,6 +11,11 @@ public interface Messaging {
     /// Virtual hosts, exchanges, queues, bindings, permissions and policies.
     Topology topology();
 
+    /// Whether the cluster has format level 5, so that no node runs release 0.2.0.
+    default boolean isFinalized() {
+        return true;
+    }
+
     /// The client connections of this node.
     ClientConnections clients();
 

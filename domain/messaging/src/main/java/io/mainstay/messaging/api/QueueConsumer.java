@@ -2,8 +2,13 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.api.QueueSession.Settlement;
 
+import org.jspecify.annotations.Nullable;
+
 /// A consumer of a queue; see [QueueSession#consume]. Event loop only.
 public interface QueueConsumer {
+
+    /// More credit than this counts as this much.
+    long MAX_CREDIT = 1L << 48;
 
     QueueView queue();
 
@@ -21,6 +26,13 @@ public interface QueueConsumer {
     ///
     /// @param ranges the first and last sequence of each range
     void settle(long[] ranges, Settlement settlement);
+
+    /// Allows a [credited][ConsumerOptions#credited] consumer this many deliveries beyond those that its listener has received. Replaces the earlier credit, and abandons a pending drain. After a reduction, deliveries that are already in transit still arrive. May be called before the subscription is established.
+    ///
+    /// @param onDrained if not `null`, the credit is drained: the consumer receives the messages that are available now, its credit drops to 0, and then this runs. It need not run if the subscription ends first
+    default void setCredit(long credit, @Nullable Runnable onDrained) {
+        throw new UnsupportedOperationException("This consumer has no credit");
+    }
 
     /// Signals that the subscription's delivery window has capacity again.
     void onWindowOpened();

@@ -133,7 +133,9 @@ public interface QueueSession extends AutoCloseable {
         REQUEUE(1),
         /// Dead-letters the message if the queue has a dead letter exchange, and otherwise drops
         /// it.
-        REJECT(2);
+        REJECT(2),
+        /// Like [#REQUEUE], for a message that the application has not seen. The delivery is not counted and does not mark the message as redelivered. Needs [Messaging#isFinalized].
+        RELEASE(3);
 
         private final int number;
 
@@ -160,9 +162,31 @@ public interface QueueSession extends AutoCloseable {
             int prefetch,
             int priority,
             @Nullable DeliveryWindow window,
-            StreamOffset offset) {
-        public ConsumerSpec withWindow(DeliveryWindow other) {
-            return new ConsumerSpec(tag, autoAck, exclusive, prefetch, priority, other, offset);
+            StreamOffset offset,
+            ConsumerOptions options) {
+        public ConsumerSpec {
+            autoAck |= options.browsing();
+        }
+
+        public ConsumerSpec(
+                String tag,
+                boolean autoAck,
+                boolean exclusive,
+                int prefetch,
+                int priority,
+                @Nullable DeliveryWindow window,
+                StreamOffset offset) {
+            this(tag, autoAck, exclusive, prefetch, priority, window, offset, ConsumerOptions.NONE);
+        }
+
+        public ConsumerSpec withWindow(@Nullable DeliveryWindow other) {
+            return new ConsumerSpec(
+                    tag, autoAck, exclusive, prefetch, priority, other, offset, options);
+        }
+
+        public ConsumerSpec withOptions(ConsumerOptions other) {
+            return new ConsumerSpec(
+                    tag, autoAck, exclusive, prefetch, priority, window, offset, other);
         }
     }
 

@@ -32,6 +32,9 @@ public record QueueView(
     /// may be declared, so it needs read permission on it.
     public static final String COLOCATE_WITH = "x-colocate-with";
 
+    /// The value of [#COLOCATE_WITH] for queues that JMS clients create. They share a raft group with each other and with scheduled messages. It names no queue, and later declarations may omit it.
+    public static final String JMS_COLOCATION = "amq.jms";
+
     public QueueView withGroup(int other) {
         return new QueueView(
                 id,
@@ -46,6 +49,11 @@ public record QueueView(
                 settings,
                 policy,
                 operatorPolicy);
+    }
+
+    /// Whether a JMS client created the queue.
+    public boolean isJms() {
+        return JMS_COLOCATION.equals(arguments.get(COLOCATE_WITH));
     }
 
     public boolean isExclusive() {

@@ -202,6 +202,7 @@ public final class MessagingDomain implements Domain {
                         context.dataGroups()::view,
                         services.get(PlacementService.class)::ensureQueueGroups,
                         services.get(GroupDirectory.class)::leader));
+        messaging.setFinalizedCheck(service::isFinalized);
         services.register(Messaging.class, messaging);
         TopicFanout fanout =
                 new TopicFanout(messaging, fanoutThread, context.platform().random().nextLong());

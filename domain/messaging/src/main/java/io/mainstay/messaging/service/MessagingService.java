@@ -52,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -95,6 +96,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final QueueGroupRouter router;
     private final QueueTicker ticker;
     private volatile @Nullable Topology topology;
+    private volatile BooleanSupplier finalized = () -> true;
 
     /// Loads messages that are no longer in memory from disk. A queue has one read pending at a
     /// time and a stream two, so the backlog is bounded by the number of queues.
@@ -299,6 +301,15 @@ public final class MessagingService implements Messaging, AutoCloseable {
     }
 
     // --- API for heads ---------------------------------------------------------------------------
+
+    void setFinalizedCheck(BooleanSupplier check) {
+        finalized = check;
+    }
+
+    @Override
+    public boolean isFinalized() {
+        return finalized.getAsBoolean();
+    }
 
     @Override
     public Topology topology() {

@@ -125,7 +125,8 @@ record NodeDispatcherContext(
 
     @Override
     public boolean awaitPendingPublishes(int group, Runnable then) {
-        return hosted.get(group).clientIngress().awaitPendingPublishes(then);
+        var replica = hosted.find(group);
+        return replica != null && replica.clientIngress().awaitPendingPublishes(then);
     }
 
     @Override

@@ -69,6 +69,8 @@ final class RemoteQueueService implements AutoCloseable {
         this.servedSessions =
                 new ServedSessionManager(
                         link, localQueues, worker::submit, nowMs, remoteSessions, unackedRecovery);
+        remoteSessions.setPublishBarrier(
+                (group, then) -> ingress(group).awaitPendingPublishes(then));
         link.serve(remoteSessions, servedSessions);
         this.pings = platform.threads().every("mainstay-remote-pings", PING_INTERVAL, link::tick);
     }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topic;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
@@ -14,6 +15,8 @@ import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
 import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -64,6 +67,14 @@ final class TopicStreamConsumer implements QueueConsumer {
     private boolean delivering;
 
     private boolean closed;
+    private final @Nullable MessageSelector selector;
+    private long credit;
+    private @Nullable Runnable onDrained;
+
+    /// The offset at which the pending drain ends, once it is known.
+    private long drainEnd;
+
+    private long creditEpoch;
 
     TopicStreamConsumer(
             TopicRecordAccess topics,
@@ -77,6 +88,8 @@ final class TopicStreamConsumer implements QueueConsumer {
         this.source = source;
         this.partition = Math.max(0, source.partition());
         this.spec = spec;
+        this.selector = spec.options().parseSelector();
+        this.credit = spec.options().credited() ? 0 : Long.MAX_VALUE;
         this.listener = listener;
         this.executor = executor;
     }
@@ -184,6 +197,10 @@ final class TopicStreamConsumer implements QueueConsumer {
         while (!readAhead.isEmpty() && hasPrefetchCapacity()) {
             Entry record = readAhead.getFirst();
             StoredMessage message = TopicRecordMapper.toMessage(source.stream().name(), record);
+            if (selector != null && !selector.matches(message.decodeProperties())) {
+                readAhead.removeFirst();
+                continue;
+            }
             DeliveryWindow window = spec.window();
             if (window != null && !window.tryAcquire(message.bodyBytes())) {
                 break;
@@ -194,6 +211,7 @@ final class TopicStreamConsumer implements QueueConsumer {
             }
             deliveryOffset = record.offset() + 1;
             deliveredAny = true;
+            credit--;
             listener.onDelivery(this, new Delivery(record.offset(), false, 0, message));
         }
         if (deliveredAny) {
@@ -205,6 +223,13 @@ final class TopicStreamConsumer implements QueueConsumer {
             readNextBatch();
         } else if (reservedBytes == 0 && !dropped) {
             reserveOrDrop();
+        }
+        Runnable done = onDrained;
+        if (done != null
+                && (!hasPrefetchCapacity() || (readAhead.isEmpty() && fetchOffset >= drainEnd))) {
+            onDrained = null;
+            credit = 0;
+            done.run();
         }
     }
 
@@ -237,7 +262,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     }
 
     private boolean hasPrefetchCapacity() {
-        return spec.prefetch() == 0 || unacked.size() < spec.prefetch();
+        return credit > 0 && (spec.prefetch() == 0 || unacked.size() < spec.prefetch());
     }
 
     private void readNextBatch() {
@@ -304,6 +329,33 @@ final class TopicStreamConsumer implements QueueConsumer {
             unacked.subSet(ranges[i], true, ranges[i + 1], true).clear();
         }
         deliverAndRead();
+    }
+
+    @Override
+    public void setCredit(long newCredit, @Nullable Runnable done) {
+        credit = newCredit;
+        onDrained = done;
+        drainEnd = Long.MAX_VALUE;
+        long epoch = ++creditEpoch;
+        if (done != null) {
+            var _ =
+                    topics.currentOffsets(source.topic(), List.of(partition))
+                            .thenAccept(
+                                    found ->
+                                            runOnEventLoop(
+                                                    () ->
+                                                            onDrainEnd(
+                                                                    epoch,
+                                                                    found.orElse(List.of()))));
+        }
+        runOnEventLoop(this::deliverAndRead);
+    }
+
+    private void onDrainEnd(long epoch, List<Offsets> found) {
+        if (epoch == creditEpoch) {
+            drainEnd = found.isEmpty() ? 0 : found.getFirst().committedEnd();
+            deliverAndRead();
+        }
     }
 
     @Override

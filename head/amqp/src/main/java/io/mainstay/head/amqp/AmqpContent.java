@@ -52,6 +52,11 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         return properties;
     }
 
+    @Override
+    public MessageProperties decodedProperties() {
+        return properties;
+    }
+
     /// Replaces the received properties.
     void properties(MessageProperties replacement) {
         properties = replacement;

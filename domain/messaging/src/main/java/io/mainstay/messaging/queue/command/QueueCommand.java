@@ -73,6 +73,12 @@ public sealed interface QueueCommand {
     /// @param commands the expected number of held commands; -1 discards them
     record CommitHeld(long process, long transaction, int commands) implements QueueCommand {}
 
+    /// Makes a transaction all or nothing. Unless its conditions hold, it replies `INCOMPLETE` and the rest of its entry is skipped. It is logged even if the leader knows that it fails, because the entry may repeat a [Numbered] one that succeeded.
+    ///
+    /// @param ownsAcked whether the client still had every message that the transaction acks
+    /// @param space triples of queue id, messages and body bytes that must fit within the queue's limits
+    record Guard(boolean ownsAcked, long[] space) implements QueueCommand {}
+
     /// Removes these messages from the queue. Messages that are already settled are skipped.
     ///
     /// @param ranges pairs of first and last sequence; each range is within one priority level

@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
+import io.mainstay.messaging.queue.command.QueueCommand.Guard;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -42,6 +43,7 @@ import java.nio.charset.StandardCharsets;
 /// held     process (8) | transaction (8) | a publish, chunked or settle command, including its kind
 /// commit   process (8) | transaction (8) | commands (4)
 /// numbered sender (8) | number (8)
+/// guard    ownsAcked (8) | for each queue: queue (8), messages (8), bytes (8)
 /// ```
 public final class QueueCommandCodec {
 
@@ -73,6 +75,7 @@ public final class QueueCommandCodec {
     private static final byte HELD = 34;
     private static final byte COMMIT_HELD = 35;
     private static final byte NUMBERED = 36;
+    private static final byte GUARD = 37;
 
     /// The size of a chunk command without the chunk.
     public static final int CHUNK_HEADER_BYTES = 1 + 2 * Long.BYTES;
@@ -113,6 +116,8 @@ public final class QueueCommandCodec {
                             .putInt(commands)
                             .flip();
             case Numbered(long sender, long number) -> encodeLongs(NUMBERED, sender, number);
+            case Guard(boolean ownsAcked, long[] space) ->
+                    encodeLongs(GUARD, ownsAcked ? 1 : 0, space);
             case Publish _, Chunk _, PublishChunked _, Once _ ->
                     throw new IllegalArgumentException(
                             "A publish command must be encoded together with its message");
@@ -121,6 +126,9 @@ public final class QueueCommandCodec {
 
     /// Returns the format version to write the command with.
     public static int version(QueueCommand command) {
+        if (command instanceof Guard) {
+            return FormatLevel.V0_3;
+        }
         return command instanceof Numbered ? NUMBERED_VERSION : VERSION;
     }
 
@@ -164,6 +172,7 @@ public final class QueueCommandCodec {
                     case PublishChunked publish -> publish.bytes();
                     case CommitHeld commit -> 2;
                     case Numbered numbered -> 1;
+                    case Guard guard -> guard.space().length;
                     case Held held ->
                             throw new IllegalArgumentException("Nested held command: " + held);
                     case Once once ->
@@ -233,7 +242,7 @@ public final class QueueCommandCodec {
 
     /// @param address the address of the command's first byte
     public static QueueCommand decode(int version, ByteBuffer command, long address) {
-        Check.that(version <= NUMBERED_VERSION, "Unsupported queue command version %d", version);
+        Check.that(version <= FormatLevel.V0_3, "Unsupported queue command version %d", version);
         return decode(command.duplicate(), address - command.position());
     }
 
@@ -267,6 +276,7 @@ public final class QueueCommandCodec {
             case SETTLE_DELAYED -> new SettleDelayed(in.getLong(), readRemainingLongs(in));
             case HELD -> new Held(in.getLong(), in.getLong(), decode(in, addressOfBuffer));
             case NUMBERED -> new Numbered(in.getLong(), in.getLong());
+            case GUARD -> new Guard(in.getLong() != 0, readRemainingLongs(in));
             case COMMIT_HELD -> new CommitHeld(in.getLong(), in.getLong(), in.getInt());
             default -> throw new IllegalArgumentException("Unknown queue command kind " + kind);
         };

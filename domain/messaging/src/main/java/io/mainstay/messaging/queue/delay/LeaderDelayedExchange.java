@@ -6,6 +6,8 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.RoutedMessage;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.DeathHeaders;
 import io.mainstay.messaging.message.DelayHeader;
@@ -252,12 +254,13 @@ final class LeaderDelayedExchange {
     private void route(DelayedMessage message, StoredMessage stored) {
         MessageProperties properties = properties(stored);
         FieldTable headers = DelayHeader.negated(properties.headers());
-        Set<QueueView> targets = targets(stored, headers);
+        MessageProperties after = properties.withHeaders(headers);
+        Set<QueueView> targets = targets(stored, after);
         if (targets.isEmpty()) {
             markRouted(message);
             return;
         }
-        MessageProperties after = properties.withHeaders(headers);
+
         session.publish(
                 new RepublishedMessage(
                         stored.exchange(),
@@ -273,15 +276,18 @@ final class LeaderDelayedExchange {
                 0);
     }
 
-    private Set<QueueView> targets(StoredMessage message, FieldTable headers) {
+    private Set<QueueView> targets(StoredMessage message, MessageProperties properties) {
+        FieldTable headers = properties.headers();
+        String source =
+                view.name().equals(ScheduledDelivery.EXCHANGE) ? message.exchange() : view.name();
         Set<QueueView> targets = new LinkedHashSet<>();
         VhostView vhost = context.topology().vhost(view.vhost());
-        ExchangeView exchange = vhost == null ? null : vhost.exchange(view.name());
+        ExchangeView exchange = vhost == null ? null : vhost.exchange(source);
         if (vhost != null && exchange != null) {
             List<String> keys = new ArrayList<>(List.of(message.routingKey()));
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "CC"));
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
-            vhost.route(exchange, keys, () -> headers, targets);
+            vhost.route(exchange, keys, RoutedMessage.republished(properties), targets);
         }
         return targets;
     }

@@ -328,18 +328,16 @@ public final class QueueIngress {
     /// Proposes messages and other commands in one entry, so that all or none are applied. They
     /// must fit in one [Proposal].
     ///
-    /// @param numbered the entry's first command, or `null`
+    /// @param prefix the entry's first commands
     /// @param done receives the outcome, with the replies in the order of the commands
     public void proposeAtomically(
-            QueueCommand.@Nullable Numbered numbered,
+            List<QueueCommand> prefix,
             List<TargetedMessage> messages,
             List<? extends QueueCommand> commands,
             Durability durability,
             Consumer<ProposalOutcome> done) {
         Proposal proposal = new Proposal(durability, done::accept);
-        if (numbered != null) {
-            add(proposal, numbered);
-        }
+        prefix.forEach(command -> add(proposal, command));
         messages.forEach(message -> message.write(proposal));
         for (QueueCommand command : commands) {
             add(proposal, command);

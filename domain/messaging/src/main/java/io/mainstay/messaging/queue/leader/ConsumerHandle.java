@@ -30,6 +30,9 @@ final class ConsumerHandle implements QueueConsumer {
     /// The number of deliveries passed to the listener.
     private long receivedCount;
 
+    /// Counts the calls of [#setCredit], to recognize an abandoned drain. Event loop only.
+    private long creditEpoch;
+
     /// `null` for a new consumer.
     private final @Nullable ResumeState resumeState;
 
@@ -191,6 +194,42 @@ final class ConsumerHandle implements QueueConsumer {
                 target -> {
                     for (int i = 0; i < ranges.length; i += 2) {
                         target.settle(state, ranges[i], ranges[i + 1], settlement);
+                    }
+                });
+    }
+
+    @Override
+    public void setCredit(long credit, @Nullable Runnable onDrained) {
+        long limit = receivedCount + Math.min(credit, MAX_CREDIT);
+        long epoch = ++creditEpoch;
+        if (onDrained == null) {
+            submitLimit(limit, null);
+            return;
+        }
+        Runnable drain =
+                unlessReplaced(epoch, () -> submitLimit(limit, unlessReplaced(epoch, onDrained)));
+        if (dispatcher.context().awaitPendingPublishes(queue.group(), () -> execute(drain))) {
+            submitLimit(limit, null);
+        } else {
+            drain.run();
+        }
+    }
+
+    private Runnable unlessReplaced(long epoch, Runnable work) {
+        return () -> {
+            if (epoch == creditEpoch) {
+                work.run();
+            }
+        };
+    }
+
+    private void submitLimit(long limit, @Nullable Runnable onDrained) {
+        dispatcher.submit(
+                () -> {
+                    state.setDeliveryLimit(limit, onDrained);
+                    AbstractLeaderQueue target = servingQueue();
+                    if (target != null) {
+                        target.onWindowOpened(state);
                     }
                 });
     }

@@ -25,6 +25,9 @@ final class ConsumerSelector {
     private final TreeSet<QueueConsumerState> candidates =
             new TreeSet<>(BY_PRIORITY.thenComparingLong(consumer -> consumer.lastServed));
 
+    /// The consumers that asked to be the single active one, in the order of `all`.
+    private final TreeSet<QueueConsumerState> claimants = new TreeSet<>(all.comparator());
+
     private long lastOrder;
     private int exclusiveCount;
 
@@ -48,6 +51,9 @@ final class ConsumerSelector {
         }
         consumer.lastServed = ++lastOrder;
         candidates.add(consumer);
+        if (consumer.spec.options().singleActive()) {
+            claimants.add(consumer);
+        }
         exclusiveCount += consumer.spec.exclusive() ? 1 : 0;
     }
 
@@ -59,6 +65,7 @@ final class ConsumerSelector {
             return false;
         }
         candidates.remove(consumer);
+        claimants.remove(consumer);
         exclusiveCount -= consumer.spec.exclusive() ? 1 : 0;
         return true;
     }
@@ -89,7 +96,8 @@ final class ConsumerSelector {
     /// Returns the single active consumer: the earliest one of the highest priority. Returns `null`
     /// while its predecessor still has unacked messages.
     private @Nullable QueueConsumerState singleActive() {
-        QueueConsumerState first = all.isEmpty() ? null : all.first();
+        QueueConsumerState first =
+                all.isEmpty() ? null : (claimants.isEmpty() ? all : claimants).first();
         if (singleActive != first && singleActive != null && singleActive.unackedCount > 0) {
             singleActive.markBlocked();
             return null;
@@ -101,7 +109,7 @@ final class ConsumerSelector {
     /// Reserves capacity for a delivery on the next consumer that has some. Returns `null` if none
     /// has.
     @Nullable QueueConsumerState acquireNext(int bytes, boolean singleActive) {
-        if (singleActive) {
+        if (singleActive || !claimants.isEmpty()) {
             QueueConsumerState active = singleActive();
             return active != null && active.tryAcquire(bytes) ? active : null;
         }
@@ -119,7 +127,7 @@ final class ConsumerSelector {
     /// Returns whether any consumer would accept a message, without reserving capacity. Parked
     /// consumers trigger an iteration when they regain capacity.
     boolean hasCapacity(boolean singleActive) {
-        if (singleActive) {
+        if (singleActive || !claimants.isEmpty()) {
             QueueConsumerState active = singleActive();
             return active != null && active.hasCapacity();
         }
@@ -130,6 +138,26 @@ final class ConsumerSelector {
             park(candidates.first());
         }
         return false;
+    }
+
+    /// Returns the consumers that may have capacity, in serving order.
+    List<QueueConsumerState> eligible(boolean singleActive) {
+        if (singleActive || !claimants.isEmpty()) {
+            QueueConsumerState active = singleActive();
+            return active == null ? List.of() : List.of(active);
+        }
+        return List.copyOf(candidates);
+    }
+
+    boolean isStandby(QueueConsumerState consumer, boolean singleActive) {
+        return (singleActive || !claimants.isEmpty()) && singleActive() != consumer;
+    }
+
+    /// Makes an [eligible][#eligible] consumer the most recently served one.
+    void moveToBack(QueueConsumerState consumer) {
+        if (!consumer.parked) {
+            onServed(consumer);
+        }
     }
 
     private void park(QueueConsumerState consumer) {

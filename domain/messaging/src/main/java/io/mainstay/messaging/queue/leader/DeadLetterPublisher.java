@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.MessageSpan.Outcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.RoutedMessage;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.DeathHeaders;
@@ -296,12 +297,16 @@ final class DeadLetterPublisher {
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
         }
         String exchange = queue.view.settings().deadLetterExchange();
-        route(exchange == null ? "" : exchange, keys, deathHeaders, targets);
+        MessageProperties after = properties.withHeaders(deathHeaders).withoutExpiration();
+        // Like ActiveMQ, a JMS queue drops an expired message that is not persistent.
+        if (item.reason != DeadLetterReason.EXPIRED || after.persistent() || !queue.view.isJms()) {
+            route(exchange == null ? "" : exchange, keys, after, targets);
+        }
         if (item.reason != DeadLetterReason.REJECTED) {
             FieldTable history = deathHeaders;
             targets.removeIf(target -> DeathHeaders.isCycle(history, target.name()));
         }
-        MessageProperties after = properties.withHeaders(deathHeaders).withoutExpiration();
+
         return new RepublishedMessage(
                 exchange == null ? "" : exchange,
                 keys.getFirst(),
@@ -313,11 +318,12 @@ final class DeadLetterPublisher {
                 DelayHeader.delayMs(deathHeaders));
     }
 
-    private void route(String name, List<String> keys, FieldTable headers, Set<QueueView> targets) {
+    private void route(
+            String name, List<String> keys, MessageProperties properties, Set<QueueView> targets) {
         VhostView vhost = dispatcher.context().topologyView().vhost(queue.view.vhost());
         ExchangeView exchange = vhost == null ? null : vhost.exchange(name);
         if (vhost != null && exchange != null) {
-            vhost.route(exchange, keys, () -> headers, targets);
+            vhost.route(exchange, keys, RoutedMessage.republished(properties), targets);
         }
     }
 

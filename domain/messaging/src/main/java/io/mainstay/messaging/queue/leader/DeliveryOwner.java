@@ -40,4 +40,9 @@ abstract class DeliveryOwner {
     long[] lostBetween(long first, long last) {
         return NONE;
     }
+
+    /// Returns whether this is a consumer with options. Its returns are counted in any queue type.
+    boolean hasOptions() {
+        return false;
+    }
 }

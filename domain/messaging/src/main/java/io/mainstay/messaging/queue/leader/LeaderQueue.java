@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /// A classic or quorum queue on its leader: its consumers, ready messages and unacked messages.
 /// Apply thread only.
@@ -196,9 +197,21 @@ final class LeaderQueue extends AbstractLeaderQueue {
         ReadyMessages messages = ready;
         if (messages == null) {
             gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
-            return false;
         }
-        return deliveryLoop.deliver(messages);
+        boolean more = messages != null && deliveryLoop.deliver(messages);
+        if (scanner() instanceof QueueScanner scanner) {
+            scanner.completeDrains(messages);
+        }
+        return more;
+    }
+
+    /// Returns `null` if the queue has had no consumer with options.
+    @Nullable QueueScanner scanner() {
+        return deliveryLoop.scanner();
+    }
+
+    QueueScanner openScanner() {
+        return deliveryLoop.openScanner();
     }
 
     /// Makes a message that was taken from the ready ones unacked, or settles it at once.
@@ -210,6 +223,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
             settlements.add(sequence);
         } else {
             unacked.add(sequence, owner);
+            if (wasDelivered) {
+                unacked.markRedelivered(sequence);
+            }
         }
         dispatcher.markForFlush(owner.outbox);
     }
@@ -268,6 +284,13 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous) {
         attachSession(owner.outbox);
         ownership.restore(owner, ranges, previous);
+        if (owner instanceof QueueConsumerState consumer && consumer.spec.options().grouped()) {
+            for (int i = 0; i < ranges.length; i += 2) {
+                LongStream.rangeClosed(ranges[i], ranges[i + 1])
+                        .filter(sequence -> unacked.ownerOf(sequence) == owner)
+                        .forEach(sequence -> openScanner().groups.onRestored(sequence, consumer));
+            }
+        }
     }
 
     @Override
@@ -278,6 +301,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
     @Override
     void onWindowOpened(QueueConsumerState consumer) {
         consumers.unpark(consumer);
+        if (consumer.isDraining() && consumer.subscribed) {
+            openScanner().onDrainRequested(consumer);
+        }
     }
 
     @Override
@@ -318,11 +344,12 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void onTransactionFailed(long sequence) {
-        requeue(sequence);
+        requeue(sequence, false);
     }
 
     @Override
     void settle(DeliveryOwner owner, long sequence, Settlement settlement) {
+        boolean isUnseen = settlement == Settlement.RELEASE && !unacked.isRedelivered(sequence);
         if (!ownership.trySettle(owner, sequence, settlement == Settlement.ACK)) {
             return;
         }
@@ -332,20 +359,40 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 returnCounts.remove(sequence);
                 settlements.add(sequence);
             }
-            case REQUEUE -> requeue(sequence);
+            case REQUEUE -> requeue(sequence, owner.hasOptions());
+            case RELEASE -> release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
         }
     }
 
+    private ReadyMessages makeReady(long sequence) {
+        ReadyMessages messages = Check.present(ready, "queue");
+        messages.requeue(sequence);
+        if (scanner() instanceof QueueScanner scanner) {
+            scanner.onRequeued(sequence);
+        }
+        return messages;
+    }
+
+    private void release(long sequence, boolean isUnseen) {
+        ReadyMessages messages = makeReady(sequence);
+        if (isUnseen) {
+            messages.markUnseen(sequence);
+        }
+        overflow.dropHeads(messages);
+    }
+
     /// Makes a delivered message ready again, unless it has exceeded the delivery limit.
-    void requeue(long sequence) {
+    ///
+    /// @param alwaysCounted whether a classic queue counts the return too
+    void requeue(long sequence, boolean alwaysCounted) {
         if (isClosed()) {
             return;
         }
-        ReadyMessages messages = Check.present(ready, "queue");
-        messages.requeue(sequence);
-        long limit = view.settings().deliveryLimit();
-        if (view.type() == QueueView.Type.QUORUM) {
+        ReadyMessages messages = makeReady(sequence);
+        boolean isQuorum = view.type() == QueueView.Type.QUORUM;
+        long limit = isQuorum ? view.settings().deliveryLimit() : -1;
+        if (isQuorum || alwaysCounted) {
             dispatcher.enqueueCommand(new QueueCommand.Return(view.id(), new long[] {sequence}));
             int returns = returnCount(sequence) + 1;
             returnCounts.put(sequence, returns);
@@ -371,8 +418,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void closeSession(SessionOutbox outbox, CompletionCountdown left) {
         gets.removeSession(outbox);
         for (long sequence : unacked.ownedBy(outbox)) {
+            DeliveryOwner owner = unacked.ownerOf(sequence);
             unacked.remove(sequence);
-            requeue(sequence);
+            requeue(sequence, owner != null && owner.hasOptions());
         }
         subscriptions.removeSession(outbox, left);
     }

@@ -5,7 +5,6 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
@@ -17,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Commits the part of a transaction that concerns one raft group (a *step*) when it is too large
 /// for one log entry. Its commands are proposed in batches and held by the state machine, and a
@@ -31,7 +31,7 @@ final class MultiEntryCommit {
     private final QueueDispatcher dispatcher;
     private final QueueIngress ingress;
     private final Durability durability;
-    private final @Nullable Numbered numbered;
+    private final List<QueueCommand> prefix;
     private final long process;
     private final long transaction;
     private final Iterator<TargetedMessage> messages;
@@ -54,14 +54,14 @@ final class MultiEntryCommit {
     private int inFlight;
     private @Nullable CommitResult failure;
 
-    /// @param numbered precedes the final command; may be `null`
+    /// @param prefix precedes the final command
     /// @param done receives the result, on the apply thread
     /// @param onUnknown runs instead of `done`, on any thread, if leadership was lost
     MultiEntryCommit(
             QueueDispatcher dispatcher,
             QueueIngress ingress,
             Durability durability,
-            @Nullable Numbered numbered,
+            List<QueueCommand> prefix,
             List<TargetedMessage> messages,
             List<QueueCommand> commands,
             Consumer<CommitResult> done,
@@ -69,7 +69,7 @@ final class MultiEntryCommit {
         this.dispatcher = dispatcher;
         this.ingress = ingress;
         this.durability = durability;
-        this.numbered = numbered;
+        this.prefix = prefix;
         this.process = ingress.uploadIds().process();
         this.transaction = ingress.uploadIds().next();
         this.messages = messages.iterator();
@@ -202,7 +202,9 @@ final class MultiEntryCommit {
         int count = failure == null ? heldCount : -1;
         QueueCommand last = new QueueCommand.CommitHeld(process, transaction, count);
         ingress.proposeControl(
-                numbered == null || failure != null ? List.of(last) : List.of(numbered, last),
+                failure != null
+                        ? List.of(last)
+                        : Stream.concat(prefix.stream(), Stream.of(last)).toList(),
                 durability,
                 outcome ->
                         dispatcher.request(

@@ -18,6 +18,17 @@ public final class NumberRanges {
         return ranges.isEmpty();
     }
 
+    int rangeCount() {
+        return ranges.size();
+    }
+
+    /// Adds a range that lies above all present numbers.
+    void append(long first, long last) {
+        Map.Entry<Long, Long> before = ranges.lastEntry();
+        ranges.put(
+                before != null && before.getValue() == first - 1 ? before.getKey() : first, last);
+    }
+
     /// Returns the lowest number.
     long first() {
         return ranges.firstKey();

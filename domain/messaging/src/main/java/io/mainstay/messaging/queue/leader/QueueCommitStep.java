@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /// Commits a transaction's messages and acks in one raft group. Requeues and rejects follow once
 /// those are applied. A step that exceeds one log entry uses a [MultiEntryCommit].
@@ -77,6 +78,7 @@ final class QueueCommitStep {
             return;
         }
         Map<Long, PendingSettlements> acks = new TreeMap<>();
+        boolean ownsAcked = true;
         for (PendingSettlement item : settles) {
             AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());
             if (queue == null) {
@@ -88,13 +90,24 @@ final class QueueCommitStep {
                 acked.add(new AckedMessage(queue, item.sequence()));
                 acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements())
                         .add(item.sequence());
+            } else {
+                ownsAcked = false;
             }
         }
         List<QueueCommand> commands = new ArrayList<>();
         acks.forEach((queue, queueAcks) -> commands.addAll(queueAcks.drain(queue)));
-        if (encodedBytes(messages, commands) <= Proposal.MAX_BYTES) {
+        List<QueueCommand> prefix = new ArrayList<>(2);
+        if (numbered != null) {
+            prefix.add(numbered);
+        }
+        long bytes = encodedBytes(messages, commands);
+        if (involvesJmsQueue()) {
+            prefix.add(new QueueCommand.Guard(ownsAcked, neededSpace()));
+            bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
+        }
+        if (bytes <= Proposal.MAX_BYTES) {
             ingress.proposeAtomically(
-                    numbered,
+                    prefix,
                     messages,
                     commands,
                     durability,
@@ -107,13 +120,43 @@ final class QueueCommitStep {
                             dispatcher,
                             ingress,
                             durability,
-                            numbered,
+                            prefix,
                             messages,
                             commands,
                             this::onCommitted,
                             () -> done.accept(CommitResult.NOT_LEADER))
                     .start();
         }
+    }
+
+    /// Other transactions behave like RabbitMQ's, which apply what they can.
+    private boolean involvesJmsQueue() {
+        for (TargetedMessage message : messages) {
+            for (int i = 0; i < message.targets().length; i += 2) {
+                AbstractLeaderQueue queue = dispatcher.queue(message.targets()[i]);
+                if (queue != null && queue.view.isJms()) {
+                    return true;
+                }
+            }
+        }
+        return settles.stream().anyMatch(item -> item.queue().isJms());
+    }
+
+    /// Returns [QueueCommand.Guard#space] for the target queues that reject publishes when full.
+    private long[] neededSpace() {
+        Map<Long, long[]> space = new TreeMap<>();
+        for (TargetedMessage message : messages) {
+            for (int i = 0; i < message.targets().length; i += 2) {
+                AbstractLeaderQueue queue = dispatcher.queue(message.targets()[i]);
+                if (queue != null && RejectLimits.of(queue.view.settings()).isLimited()) {
+                    long[] triple =
+                            space.computeIfAbsent(queue.view.id(), id -> new long[] {id, 0, 0});
+                    triple[1]++;
+                    triple[2] += message.message().bodyBytes();
+                }
+            }
+        }
+        return space.values().stream().flatMapToLong(LongStream::of).toArray();
     }
 
     private DeliveryOwner ownerOf(PendingSettlement item) {

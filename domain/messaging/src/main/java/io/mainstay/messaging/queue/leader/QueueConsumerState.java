@@ -2,10 +2,13 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.message.StoredMessage;
 
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
 
 /// The in-memory delivery state of one consumer, kept by the [QueueDispatcher] that delivers its
 /// messages. Apply thread only.
@@ -39,6 +42,15 @@ final class QueueConsumerState extends DeliveryOwner {
     /// last settled. Maps each sequence to the delivery count at which it was sent.
     private final Long2LongHashMap outOfOrder = new Long2LongHashMap(-1);
 
+    /// The value of `deliveryCount` at which the credit is used up.
+    private long deliveryLimit;
+
+    private @Nullable Runnable onDrained;
+    private final @Nullable MessageSelector selector;
+
+    /// Whether a classic or quorum queue has this consumer.
+    boolean subscribed;
+
     /// See [#onDeliveryLost].
     private final LongHashSet lostDeliveries = new LongHashSet();
 
@@ -51,15 +63,66 @@ final class QueueConsumerState extends DeliveryOwner {
         this.handle = handle;
         this.spec = spec;
         this.listener = listener;
+        this.deliveryLimit = spec.options().credited() ? 0 : Long.MAX_VALUE;
+        this.selector = spec.options().parseSelector();
+    }
+
+    boolean hasSelector() {
+        return selector != null;
+    }
+
+    boolean matches(StoredMessage message) {
+        return selector == null || selector.matches(message.decodeProperties());
+    }
+
+    /// Estimates the work of [#matches]: 1, plus 1 per KiB that the selector may read.
+    int scanCost(StoredMessage message) {
+        return selector == null
+                ? 1
+                : 1 + selector.predicates() * (message.storedProperties().remaining() + 64) / 1_024;
+    }
+
+    @Override
+    boolean hasOptions() {
+        return !spec.options().isNone();
+    }
+
+    /// @param limit the total number of deliveries that the consumer accepts
+    /// @param drained see [ConsumerHandle#setCredit]
+    void setDeliveryLimit(long limit, @Nullable Runnable drained) {
+        deliveryLimit = limit;
+        onDrained = drained;
+    }
+
+    boolean isDraining() {
+        return onDrained != null;
+    }
+
+    /// Discards the remaining credit and notifies the listener, if a drain is pending.
+    void completeDrain(QueueDispatcher dispatcher) {
+        if (onDrained != null) {
+            outbox.add(onDrained);
+            dispatcher.markForFlush(outbox);
+            setDeliveryLimit(deliveryCount, null);
+        }
+    }
+
+    boolean hasCredit() {
+        return deliveryCount < deliveryLimit;
+    }
+
+    /// Returns whether the credit and the prefetch limit allow a delivery.
+    boolean isWithinLimits() {
+        return hasCredit() && isBelowPrefetch();
     }
 
     /// Reserves capacity for a delivery, if there is any.
     boolean tryAcquire(int bytes) {
-        return isBelowPrefetch() && (spec.window() == null || spec.window().tryAcquire(bytes));
+        return isWithinLimits() && (spec.window() == null || spec.window().tryAcquire(bytes));
     }
 
     boolean hasCapacity() {
-        return isBelowPrefetch() && (spec.window() == null || spec.window().hasCapacity());
+        return isWithinLimits() && (spec.window() == null || spec.window().hasCapacity());
     }
 
     private boolean isBelowPrefetch() {

@@ -7,6 +7,8 @@ import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.flow.ConsumerLagDetector;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
@@ -29,6 +31,7 @@ final class QueueDeliveryLoop {
     private final DeliveryReservations reservations;
     private final ConsumerLagDetector lagDetector = new ConsumerLagDetector();
     private final BooleanSupplier demand = this::hasDemand;
+    private @Nullable QueueScanner scanner;
 
     QueueDeliveryLoop(
             QueueDispatcher dispatcher,
@@ -50,12 +53,34 @@ final class QueueDeliveryLoop {
         this.reservations = new DeliveryReservations(dispatcher, queue.view.id());
     }
 
+    /// Returns `null` until [#openScanner] is called.
+    @Nullable QueueScanner scanner() {
+        return scanner;
+    }
+
+    QueueScanner openScanner() {
+        if (scanner == null) {
+            scanner = new QueueScanner(queue, consumers, readAhead, expiry, reservations);
+        }
+        return scanner;
+    }
+
+    private boolean isScanning() {
+        return scanner != null && scanner.isActive();
+    }
+
     /// Delivers as many messages as possible. Returns whether more work is ready at once.
     boolean deliver(ReadyMessages messages) {
+        boolean more = scanner != null && scanner.deliver(messages);
+        return deliverHeads(messages) || more;
+    }
+
+    private boolean deliverHeads(ReadyMessages messages) {
         int left = MAX_DELIVERIES_PER_ITERATION;
+        boolean servesConsumers = !consumers.isEmpty() && !isScanning();
         // If no consumer has capacity, read nothing, so that such a queue uses no heap.
         boolean hasDemand = messages.count() == 0 || hasDemand();
-        while (left > 0 && hasDemand && (!gets.isEmpty() || !consumers.isEmpty())) {
+        while (left > 0 && hasDemand && (!gets.isEmpty() || servesConsumers)) {
             long sequence = messages.peek();
             if (sequence == ReadyMessages.NONE) {
                 gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
@@ -89,6 +114,9 @@ final class QueueDeliveryLoop {
                 // Delivery resumes shortly. Do not expire messages now: they have a consumer.
                 return false;
             }
+            if (scanner != null && servesConsumers && scanner.activateIfGrouped(body)) {
+                return true;
+            }
             if (!deliverOne(messages, sequence, entry, body)) {
                 break;
             }
@@ -118,7 +146,8 @@ final class QueueDeliveryLoop {
                                 dispatcher.context().monotonicMs(),
                                 messages.count(),
                                 counters.acked())
-                        && !consumers.isEmpty();
+                        && !consumers.isEmpty()
+                        && !isScanning();
         dispatcher.context().throttledQueues().set(queue.view.id(), lagging);
     }
 
@@ -129,8 +158,10 @@ final class QueueDeliveryLoop {
         // Consumers come first: one of them would have the message had it arrived before the
         // basic.get.
         QueueConsumerState consumer =
-                consumers.acquireNext(
-                        entry.bodyBytes(), queue.view.settings().singleActiveConsumer());
+                isScanning()
+                        ? null
+                        : consumers.acquireNext(
+                                entry.bodyBytes(), queue.view.settings().singleActiveConsumer());
         if (consumer != null) {
             messages.take(sequence);
             queue.recordDelivery(consumer, sequence, consumer.spec.autoAck(), wasDelivered);

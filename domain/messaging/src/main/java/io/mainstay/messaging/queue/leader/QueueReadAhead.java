@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.tier.RemoteReadException;
+import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
@@ -10,12 +11,15 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// Supplies the bytes of a queue's next messages. Recently published messages come from memory. For
 /// the others, a reader thread reads ahead from disk, and delivery resumes when they are loaded.
@@ -31,6 +35,9 @@ final class QueueReadAhead {
 
     private static final int CRITICAL_PRESSURE_DIVISOR = 128;
 
+    /// Consumers that scan at different positions keep this many batches between them.
+    private static final int SCAN_BATCHES = 4;
+
     /// The heap overhead per message.
     private static final int OVERHEAD_BYTES = 128;
 
@@ -39,10 +46,14 @@ final class QueueReadAhead {
 
     /// Loaded messages by sequence. Kept until delivered or removed, because no consumer may have
     /// capacity now.
-    private final Map<Long, ByteBuffer> fetched = new HashMap<>();
+    private final LinkedHashMap<Long, ByteBuffer> fetched = new LinkedHashMap<>();
 
+    private int lastBatchSize;
     private boolean fetching;
     private boolean closed;
+
+    /// Scans that found a read in progress, in order of arrival. Serving them in that order keeps a long scan from starving the others.
+    private final LinkedHashMap<Long, LongUnaryOperator> waitingScans = new LinkedHashMap<>();
 
     /// Unreadable messages that the queue has not skipped yet. It can only skip its head message.
     private final Set<Long> unreadable = new HashSet<>();
@@ -70,6 +81,53 @@ final class QueueReadAhead {
         return cached;
     }
 
+    /// Like [#getOrFetch], for a message anywhere in the queue.
+    ///
+    /// @param nextFrom returns the first message to read ahead from a sequence on
+    @Nullable StoredMessage getOrScan(long sequence, LongUnaryOperator nextFrom) {
+        ByteBuffer bytes = getOrFetch(sequence, queue.entry(sequence), () -> false);
+        if (bytes != null) {
+            return new StoredMessage(bytes);
+        }
+        if (!fetching || waitingScans.size() < READ_AHEAD_MESSAGES) {
+            waitingScans.putIfAbsent(sequence, nextFrom);
+        }
+        while (!fetching) {
+            Map.Entry<Long, LongUnaryOperator> scan = waitingScans.pollFirstEntry();
+            if (scan.getKey() == sequence || !fetched.containsKey(scan.getKey())) {
+                fetchFrom(scan.getKey(), scan.getValue());
+            }
+        }
+        return null;
+    }
+
+    private void fetchFrom(long first, LongUnaryOperator nextFrom) {
+        int divisor = pressureDivisor();
+        List<Long> batch = new ArrayList<>();
+        long bytes = 0;
+        for (long sequence = nextFrom.applyAsLong(first);
+                sequence != ReadyMessages.NONE
+                        && batch.size() < READ_AHEAD_MESSAGES / divisor
+                        && bytes < READ_AHEAD_BYTES / divisor;
+                sequence = nextFrom.applyAsLong(sequence + 1)) {
+            if (queue.contains(sequence)) {
+                batch.add(sequence);
+                QueueEntry entry = queue.entry(sequence);
+                bytes += Math.max(entry.bytes(), entry.bodyBytes());
+            }
+        }
+        // The newest batch always stays, because its consumer may not have had its turn yet.
+        long keptBytes = 0;
+        int kept = 0;
+        for (var loaded : List.copyOf(fetched.reversed().entrySet())) {
+            keptBytes += heapBytes(loaded.getValue());
+            if (++kept > lastBatchSize && keptBytes > SCAN_BATCHES * READ_AHEAD_BYTES / divisor) {
+                evict(loaded.getKey());
+            }
+        }
+        startRead(batch);
+    }
+
     /// Evicts a message that was delivered or removed.
     void evict(long sequence) {
         ByteBuffer evicted = fetched.isEmpty() ? null : fetched.remove(sequence);
@@ -82,6 +140,7 @@ final class QueueReadAhead {
     void evictAll() {
         fetched.values().forEach(evicted -> dispatcher.memory().add(-heapBytes(evicted)));
         fetched.clear();
+        waitingScans.clear();
     }
 
     /// Called when the queue is deleted or leadership is lost. The results of reads in progress are
@@ -95,14 +154,16 @@ final class QueueReadAhead {
         return message.capacity() + OVERHEAD_BYTES;
     }
 
+    private int pressureDivisor() {
+        return switch (dispatcher.memory().pressure()) {
+            case NORMAL -> 1;
+            case HIGH -> HIGH_PRESSURE_DIVISOR;
+            case CRITICAL -> CRITICAL_PRESSURE_DIVISOR;
+        };
+    }
+
     private void fetch() {
-        fetching = true;
-        int divisor =
-                switch (dispatcher.memory().pressure()) {
-                    case NORMAL -> 1;
-                    case HIGH -> HIGH_PRESSURE_DIVISOR;
-                    case CRITICAL -> CRITICAL_PRESSURE_DIVISOR;
-                };
+        int divisor = pressureDivisor();
         List<Long> upcoming =
                 queue.upcoming(READ_AHEAD_MESSAGES / divisor, READ_AHEAD_BYTES / divisor);
         Set<Long> next = new HashSet<>(upcoming);
@@ -111,12 +172,18 @@ final class QueueReadAhead {
                 evict(kept);
             }
         }
+        startRead(upcoming);
+    }
+
+    private void startRead(List<Long> upcoming) {
+        fetching = true;
         List<ReadRequest> requests =
                 upcoming.stream()
                         .filter(sequence -> !fetched.containsKey(sequence))
                         .filter(sequence -> !unreadable.contains(sequence))
                         .map(this::readRequest)
                         .toList();
+        lastBatchSize = requests.size();
         MessageLoader loader = dispatcher.messageLoader();
         boolean remote =
                 requests.stream()
@@ -194,5 +261,9 @@ final class QueueReadAhead {
     /// Returns whether the message is unreadable, and clears that mark.
     boolean removeIfUnreadable(long sequence) {
         return !unreadable.isEmpty() && unreadable.remove(sequence);
+    }
+
+    boolean isUnreadable(long sequence) {
+        return !unreadable.isEmpty() && unreadable.contains(sequence);
     }
 }

@@ -8,6 +8,8 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /// Adds, resumes and removes a queue's consumers. Enforces exclusive consumers, and deletes an
@@ -35,6 +37,10 @@ final class QueueSubscriptions {
 
     /// See [AbstractLeaderQueue#addConsumer].
     TopologyOutcome.@Nullable Rejected add(QueueConsumerState consumer) {
+        if (consumer.spec.options().browsing()) {
+            addBrowser(consumer, ReadyMessages.START);
+            return null;
+        }
         TopologyOutcome.Rejected rejected = checkExclusive(consumer.spec);
         if (rejected == null) {
             consumers.add(consumer);
@@ -47,7 +53,13 @@ final class QueueSubscriptions {
     TopologyOutcome.@Nullable Rejected resume(QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
         if (previous != null) {
-            consumers.remove(previous);
+            unsubscribe(previous);
+        }
+        if (consumer.spec.options().browsing()) {
+            if (!resume.cancelled()) {
+                addBrowser(consumer, resume.resumePoint());
+            }
+            return null;
         }
         queue.attachSession(consumer.outbox);
         long[] acknowledged = resume.acknowledged();
@@ -59,7 +71,7 @@ final class QueueSubscriptions {
             // Requeue the deliveries that never arrived, before any later message is delivered.
             for (long sequence : unacked.ownedBy(previous)) {
                 unacked.remove(sequence);
-                queue.requeue(sequence);
+                queue.requeue(sequence, false);
             }
         }
         TopologyOutcome.Rejected rejected =
@@ -88,17 +100,53 @@ final class QueueSubscriptions {
                 : null;
     }
 
+    /// A browser does not count as a consumer for exclusivity, auto-delete or stats.
+    private void addBrowser(QueueConsumerState browser, long position) {
+        queue.openScanner().addBrowser(browser, position);
+        onSubscribed(browser, position);
+    }
+
     private void onConsumerAdded(QueueConsumerState consumer) {
-        queue.markUsed();
         hadConsumer = true;
+        if (consumer.hasOptions()) {
+            queue.openScanner().onConsumerAdded(consumer);
+        }
+        onSubscribed(consumer, consumer.arrival);
+    }
+
+    private void onSubscribed(QueueConsumerState consumer, long resumePoint) {
+        consumer.subscribed = true;
+        queue.markUsed();
         queue.attachSession(consumer.outbox);
-        consumer.notifySubscribed(consumer.arrival);
+        consumer.notifySubscribed(resumePoint);
         dispatcher.markForFlush(consumer.outbox);
+        // A drain may have been requested before the subscription.
+        queue.onWindowOpened(consumer);
+    }
+
+    /// Returns whether a consumer other than a browser was removed.
+    private boolean unsubscribe(QueueConsumerState consumer) {
+        if (!consumer.subscribed) {
+            return false;
+        }
+        consumer.subscribed = false;
+        if (queue.scanner() instanceof QueueScanner scanner) {
+            scanner.onConsumerRemoved(consumer);
+        }
+        return !consumer.spec.options().browsing() && consumers.remove(consumer);
+    }
+
+    private List<QueueConsumerState> consumersAndBrowsers() {
+        List<QueueConsumerState> all = new ArrayList<>(consumers.toList());
+        if (queue.scanner() instanceof QueueScanner scanner) {
+            all.addAll(scanner.browsers());
+        }
+        return all;
     }
 
     /// See [AbstractLeaderQueue#removeConsumer].
     boolean remove(QueueConsumerState consumer, Runnable onDeleted) {
-        boolean removed = consumers.remove(consumer);
+        boolean removed = unsubscribe(consumer);
         if (removed) {
             queue.markUsed();
         }
@@ -113,7 +161,7 @@ final class QueueSubscriptions {
 
     /// Removes the consumers of a closed session.
     void removeSession(SessionOutbox outbox, CompletionCountdown left) {
-        consumers.toList().stream()
+        consumersAndBrowsers().stream()
                 .filter(consumer -> consumer.outbox == outbox)
                 .forEach(consumer -> removeThenRun(consumer, left.addTask()));
     }
@@ -126,8 +174,8 @@ final class QueueSubscriptions {
 
     /// Cancels all consumers and notifies their clients.
     void cancelAll(TopologyOutcome.Rejected rejection) {
-        for (QueueConsumerState consumer : consumers.toList()) {
-            consumers.remove(consumer);
+        for (QueueConsumerState consumer : consumersAndBrowsers()) {
+            unsubscribe(consumer);
             consumer.notifyCancelled(
                     rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
             dispatcher.markForFlush(consumer.outbox);

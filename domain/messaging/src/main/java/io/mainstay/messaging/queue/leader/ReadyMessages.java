@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Tracks a queue's ready messages in delivery order: the highest priority first. Within a priority
@@ -15,6 +16,12 @@ import java.util.TreeMap;
 final class ReadyMessages {
 
     static final long NONE = -1;
+
+    /// The position before all messages, for [#nextFrom].
+    static final long START = MessageSequence.of(255, 0);
+
+    /// Limits the separate runs of messages that consumers may skip in one priority level. Each costs heap on every replica.
+    static final int MAX_SKIPPED_RUNS = 65_536;
 
     private final QueueState state;
     private final long sinceMs;
@@ -37,7 +44,12 @@ final class ReadyMessages {
         /// earlier leader may have delivered them.
         final long redeliveredBelow;
 
+        /// The ready messages below `next`: requeued, released or skipped.
         final NumberRanges requeued = new NumberRanges();
+
+        /// The part of `requeued` that no client has seen.
+        final NumberRanges unseen = new NumberRanges();
+
         long next;
         long knownTail;
 
@@ -48,6 +60,25 @@ final class ReadyMessages {
             this.priority = priority;
             this.level = level;
             this.redeliveredBelow = redeliveredBelow;
+        }
+
+        long nextFrom(long number) {
+            long n = requeued.isEmpty() ? NONE : requeued.next(number);
+            if (n == NONE) {
+                n = level.nextLive(Math.max(next, number));
+            }
+            return n < level.tail() ? n : NONE;
+        }
+
+        /// Keeps the messages from `next` up to `end`, exclusive, ready.
+        void skipTo(long end) {
+            long first = level.nextLive(next);
+            while (first < end) {
+                long runEnd = Math.min(end, level.nextSettled(first));
+                requeued.append(first, runEnd - 1);
+                unseen.append(first, runEnd - 1);
+                first = level.nextLive(runEnd);
+            }
         }
 
         long peek() {
@@ -205,12 +236,55 @@ final class ReadyMessages {
         return found;
     }
 
-    /// Removes a message returned by [#peek], [#heads] or [#oldest].
+    /// Returns the priority levels, the highest first.
+    Set<Integer> priorities() {
+        return cursors.keySet();
+    }
+
+    /// Returns the first ready message of the sequence's priority level from it on, or [#NONE].
+    long nextInLevel(long sequence) {
+        Cursor cursor = cursorOf(sequence);
+        long n = cursor.nextFrom(MessageSequence.number(sequence));
+        return n == NONE ? NONE : MessageSequence.of(cursor.priority, n);
+    }
+
+    /// Returns the first ready message from this position on in delivery order, or [#NONE].
+    long nextFrom(long position) {
+        int priority = MessageSequence.priority(position);
+        for (Cursor cursor : cursors.tailMap(priority, true).values()) {
+            long n =
+                    cursor.nextFrom(
+                            cursor.priority == priority ? MessageSequence.number(position) : 0);
+            if (n != NONE) {
+                return MessageSequence.of(cursor.priority, n);
+            }
+        }
+        return NONE;
+    }
+
+    /// Returns whether taking the message stays within [#MAX_SKIPPED_RUNS].
+    boolean canTake(long sequence) {
+        Cursor cursor = cursorOf(sequence);
+        long n = MessageSequence.number(sequence);
+        if (cursor.requeued.rangeCount() < MAX_SKIPPED_RUNS) {
+            return true;
+        }
+        return n < cursor.next
+                ? !cursor.requeued.contains(n - 1) || !cursor.requeued.contains(n + 1)
+                : n == cursor.level.nextLive(cursor.next);
+    }
+
+    /// Removes a ready message. The messages before it stay ready.
     void take(long sequence) {
         Cursor cursor = cursorOf(sequence);
         long n = MessageSequence.number(sequence);
         if (cursor.requeued.isEmpty() || !cursor.requeued.remove(n)) {
+            if (n > cursor.next) {
+                cursor.skipTo(n);
+            }
             cursor.next = n + 1;
+        } else {
+            cursor.unseen.remove(n);
         }
         count--;
         bytes -= cursor.level.bodyBytes(n);
@@ -230,14 +304,11 @@ final class ReadyMessages {
             if (!cursor.requeued.remove(n)) {
                 return false;
             }
+            cursor.unseen.remove(n);
         } else if (n >= cursor.redeliveredBelow) {
             return false;
         } else {
-            for (long before = cursor.level.nextLive(cursor.next);
-                    before < n;
-                    before = cursor.level.nextLive(before + 1)) {
-                cursor.requeued.add(before);
-            }
+            cursor.skipTo(n);
             cursor.next = n + 1;
         }
         count--;
@@ -255,12 +326,19 @@ final class ReadyMessages {
         }
     }
 
+    /// Records that no client has seen a requeued message.
+    void markUnseen(long sequence) {
+        cursorOf(sequence).unseen.add(MessageSequence.number(sequence));
+    }
+
     /// Returns whether the message may have been delivered before.
     boolean isRedelivered(long sequence) {
         Cursor cursor = cursorOf(sequence);
         long n = MessageSequence.number(sequence);
         return n < cursor.redeliveredBelow
-                || !cursor.requeued.isEmpty() && cursor.requeued.contains(n);
+                || !cursor.requeued.isEmpty()
+                        && cursor.requeued.contains(n)
+                        && !cursor.unseen.contains(n);
     }
 
     /// Returns whether consumers have had a chance to receive the message.

@@ -112,6 +112,7 @@ class StreamQueue extends AbstractLeaderQueue {
     boolean deliver() {
         PriorityLevel level = level();
         if (level == null) {
+            runQueue.forEach(reader -> reader.consumer.completeDrain(dispatcher));
             return false;
         }
         int left = MAX_DELIVERIES_PER_ITERATION;

@@ -9,11 +9,16 @@ import org.agrona.collections.LongHashSet;
 /// One consumer of a stream, with its offset and its unacked deliveries. Apply thread only.
 final class StreamReader {
 
+    /// Limits the messages that the selector skips per turn, in [QueueConsumerState#scanCost] units.
+    private static final int SKIP_BUDGET = 256;
+
     final QueueConsumerState consumer;
 
     /// Whether the reader is in the stream's run queue.
     boolean runnable;
 
+    private final QueueDispatcher dispatcher;
+    private final StreamQueue queue;
     private final StreamReadAhead readAhead;
     private final LongHashSet unacked = new LongHashSet();
 
@@ -22,6 +27,8 @@ final class StreamReader {
 
     StreamReader(
             QueueDispatcher dispatcher, StreamQueue queue, QueueConsumerState consumer, long next) {
+        this.dispatcher = dispatcher;
+        this.queue = queue;
         this.consumer = consumer;
         this.next = next;
         consumer.nextOffset = next;
@@ -33,21 +40,36 @@ final class StreamReader {
     /// @return the number of messages delivered
     int deliver(PriorityLevel level, int max) {
         int count = 0;
-        while (count < max && isBelowPrefetch()) {
+        int skipBudget = SKIP_BUDGET;
+        while (count < max && skipBudget > 0 && isBelowPrefetch() && consumer.hasCredit()) {
             next = Math.max(next, level.floor());
             if (next >= level.tail()) {
                 break;
             }
             StoredMessage message = readAhead.peek(level, next);
+            if (message != null && consumer.hasSelector()) {
+                skipBudget -= consumer.scanCost(message);
+                if (!consumer.matches(message)) {
+                    readAhead.advance(next++);
+                    continue;
+                }
+            }
             if (message == null || !consumer.tryAcquire(message.bodyBytes())) {
                 break;
             }
             readAhead.advance(next);
-            unacked.add(next);
-            consumer.unackedCount++;
+            if (!consumer.spec.autoAck()) {
+                unacked.add(next);
+                consumer.unackedCount++;
+            }
             consumer.deliver(new Delivery(next, false, 0, message));
             next++;
             count++;
+        }
+        if (next >= level.tail() || !isBelowPrefetch() || !consumer.hasCredit()) {
+            consumer.completeDrain(dispatcher);
+        } else if (skipBudget <= 0) {
+            queue.markRunnable(this);
         }
         if (consumer.nextOffset != next) {
             consumer.nextOffset = next;

@@ -22,6 +22,9 @@ final class UnackedMessages {
     /// Has entries only for deliveries with a consumer timeout.
     private final Long2LongHashMap deliveredAtMs = new Long2LongHashMap(Long.MAX_VALUE);
 
+    /// The messages that were marked as redelivered, so that a release keeps the mark.
+    private final NumberRanges redelivered = new NumberRanges();
+
     UnackedMessages(QueueDispatcher dispatcher, LeaderQueue queue) {
         this.dispatcher = dispatcher;
         this.queue = queue;
@@ -40,6 +43,14 @@ final class UnackedMessages {
             deliveredAtMs.put(sequence, now);
             dispatcher.wake(queue, now + timeoutMs);
         }
+    }
+
+    void markRedelivered(long sequence) {
+        redelivered.add(sequence);
+    }
+
+    boolean isRedelivered(long sequence) {
+        return redelivered.contains(sequence);
     }
 
     /// Transfers a message to the owner that resumes in another session.
@@ -64,6 +75,12 @@ final class UnackedMessages {
         }
         owner.unackedCount--;
         deliveredAtMs.remove(sequence);
+        if (!redelivered.isEmpty()) {
+            redelivered.remove(sequence);
+        }
+        if (queue.scanner() instanceof QueueScanner scanner) {
+            scanner.groups.onSettled(sequence);
+        }
         return true;
     }
 

@@ -10,6 +10,8 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Function;
 
 /// A consumer that this node serves locally for as long as it can, and that then fails over to
@@ -41,6 +43,11 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     private boolean failedOver;
     private boolean subscribed;
     private boolean cancelled;
+
+    /// The remaining credit and the pending drain, for the next delegate.
+    private long credit;
+
+    private @Nullable Runnable onDrained;
 
     /// See [LocalQueueSession#resumePoint]. For a stream consumer, the offset after the last
     /// delivery.
@@ -77,6 +84,9 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
                                 new RemoteConsumer.PriorState(
                                         unacked.toClientUnacked(), resumePoint, cancelled))
                         : next.consumeOnLeader(queue, spec, this, null);
+        if (spec.options().credited()) {
+            setCredit(credit, onDrained);
+        }
     }
 
     /// Returns whether the consumer is cancelled and has no unacked messages.
@@ -84,8 +94,9 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
         return cancelled && unacked.isEmpty();
     }
 
-    private boolean isStreamConsumer() {
-        return queue.type() == QueueView.Type.STREAM;
+    /// Returns whether the consumer resumes after its last delivery.
+    private boolean hasPosition() {
+        return queue.type() == QueueView.Type.STREAM || spec.options().browsing();
     }
 
     // --- from the leader -------------------------------------------------------------------------
@@ -113,7 +124,7 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
 
     @Override
     public void onDelivery(QueueConsumer from, Delivery delivery) {
-        if (from != delegate && (isStreamConsumer() || !spec.autoAck())) {
+        if (from != delegate && (hasPosition() || !spec.autoAck())) {
             // A delivery from the former leader. The new leader does not know of it and redelivers
             // the message.
             DeliveryWindow window = spec.window();
@@ -123,12 +134,16 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
             return;
         }
         if (!failedOver) {
-            if (isStreamConsumer()) {
+            if (hasPosition()) {
                 resumePoint = delivery.sequence() + 1;
             }
             if (!spec.autoAck()) {
                 unacked.add(delivery.sequence());
             }
+        }
+        credit--;
+        if (from != delegate && spec.options().credited()) {
+            setCredit(credit, onDrained);
         }
         listener.onDelivery(this, delivery);
     }
@@ -195,6 +210,22 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
             if (isDone()) {
                 owner.release(this);
             }
+        }
+    }
+
+    @Override
+    public void setCredit(long newCredit, @Nullable Runnable done) {
+        credit = newCredit;
+        onDrained = done;
+        QueueConsumer target = delegate;
+        target.setCredit(newCredit, done == null ? null : () -> onDrained(target, done));
+    }
+
+    private void onDrained(QueueConsumer from, Runnable done) {
+        if (from == delegate) {
+            credit = 0;
+            onDrained = null;
+            done.run();
         }
     }
 

@@ -325,6 +325,13 @@ final class LeaderChannel {
         id = NOT_OPEN;
     }
 
+    /// Runs `then` on the executor once this node's earlier publishes are in the group's queues.
+    ///
+    /// @return false if there are none; `then` does not run in that case
+    boolean awaitPendingPublishes(Runnable then) {
+        return manager.awaitPendingPublishes(group, () -> execute(then));
+    }
+
     /// @return false if the executor has shut down
     boolean execute(Runnable task) {
         try {

@@ -48,6 +48,18 @@ final class RemoteConsumer implements QueueConsumer {
     private boolean cancelled;
     private volatile long nextOffset = -1;
 
+    /// The deliveries that the listener still accepts, if the consumer is credited.
+    private long credit;
+
+    /// The deliveries received since the last [#subscribe].
+    private long receivedCount;
+
+    /// Counts the calls of [#setCredit], to recognize an abandoned drain.
+    private long creditEpoch;
+
+    private @Nullable Runnable onDrained;
+    private boolean isDrainedAtLeader;
+
     /// @param onReleased runs when the consumer is cancelled and has no unacked messages
     /// @param prior `null` for a new consumer
     RemoteConsumer(
@@ -84,14 +96,32 @@ final class RemoteConsumer implements QueueConsumer {
         return subscribed;
     }
 
-    private boolean isStreamConsumer() {
-        return queue.type() == QueueView.Type.STREAM;
+    /// Returns whether the consumer resumes after its last delivery.
+    private boolean hasPosition() {
+        return queue.type() == QueueView.Type.STREAM || spec.options().browsing();
     }
 
     // --- from the leader -------------------------------------------------------------------------
 
     /// Subscribes, or resumes, on a leader that does not know this consumer yet.
     void subscribe() {
+        sendConsume();
+        receivedCount = 0;
+        if (creditEpoch > 0) {
+            sendFlow();
+        }
+    }
+
+    private void sendFlow() {
+        isDrainedAtLeader = false;
+        channel.send(
+                new SessionRequest.Flow(
+                        number,
+                        receivedCount - buffered.size() + credit,
+                        onDrained == null ? 0 : creditEpoch));
+    }
+
+    private void sendConsume() {
         if (!subscribed) {
             channel.send(new SessionRequest.Consume(number, queue.id(), spec, null));
             return;
@@ -110,7 +140,7 @@ final class RemoteConsumer implements QueueConsumer {
                 new SessionRequest.Consume(
                         number,
                         queue.id(),
-                        isStreamConsumer() ? resumeSpec() : spec,
+                        hasPosition() ? resumeSpec() : spec,
                         new SessionRequest.Resume(
                                 resumePoint,
                                 cancelled,
@@ -127,7 +157,8 @@ final class RemoteConsumer implements QueueConsumer {
                 spec.prefetch(),
                 spec.priority(),
                 null,
-                new StreamOffset.At(resumePoint));
+                new StreamOffset.At(resumePoint),
+                spec.options());
     }
 
     void onSubscribed(long leaderResumePoint) {
@@ -135,7 +166,7 @@ final class RemoteConsumer implements QueueConsumer {
             subscribed = true;
             resumePoint = leaderResumePoint;
             listener.onSubscribed(this);
-        } else if (!isStreamConsumer()) {
+        } else if (!hasPosition()) {
             resumePoint = leaderResumePoint;
         }
     }
@@ -150,10 +181,16 @@ final class RemoteConsumer implements QueueConsumer {
     }
 
     void onDelivered(Delivery delivery) {
-        if (isStreamConsumer()) {
+        if (hasPosition()) {
             resumePoint = delivery.sequence() + 1;
         }
+        receivedCount++;
         buffered.add(delivery);
+        forward();
+    }
+
+    void onDrained(long drain) {
+        isDrainedAtLeader |= drain == creditEpoch;
         forward();
     }
 
@@ -184,16 +221,23 @@ final class RemoteConsumer implements QueueConsumer {
             buffered.remove();
             forward(next);
         }
+        Runnable done = onDrained;
+        if (done != null && isDrainedAtLeader) {
+            onDrained = null;
+            credit = 0;
+            done.run();
+        }
     }
 
     private void forward(Delivery delivery) {
         if (!spec.autoAck()) {
             unacked.add(delivery.sequence());
         }
-        if (isStreamConsumer()) {
+        if (queue.type() == QueueView.Type.STREAM) {
             nextOffset = delivery.sequence() + 1;
         }
         needsFlush = true;
+        credit--;
         listener.onDelivery(this, delivery);
         forwardedBytes += RemoteDeliveryWindow.cost(delivery.message().bodyBytes());
         if (forwardedBytes >= RemoteDeliveryWindow.MAX_BYTES / 4) {
@@ -241,6 +285,23 @@ final class RemoteConsumer implements QueueConsumer {
     }
 
     @Override
+    public void setCredit(long newCredit, @Nullable Runnable done) {
+        credit = Math.min(newCredit, MAX_CREDIT);
+        long epoch = ++creditEpoch;
+        boolean waits =
+                done != null
+                        && channel.awaitPendingPublishes(
+                                () -> {
+                                    if (epoch == creditEpoch) {
+                                        onDrained = done;
+                                        sendFlow();
+                                    }
+                                });
+        onDrained = waits ? null : done;
+        sendFlow();
+    }
+
+    @Override
     public void onWindowOpened() {
         forward();
         onBatchEnd();
@@ -283,7 +344,11 @@ final class RemoteConsumer implements QueueConsumer {
                 ranges[index++] = delivery.sequence();
                 ranges[index++] = delivery.sequence();
             }
-            channel.send(new SessionRequest.Settle(number, Settlement.REQUEUE, ranges));
+            channel.send(
+                    new SessionRequest.Settle(
+                            number,
+                            spec.options().isNone() ? Settlement.REQUEUE : Settlement.RELEASE,
+                            ranges));
         }
         buffered.clear();
     }

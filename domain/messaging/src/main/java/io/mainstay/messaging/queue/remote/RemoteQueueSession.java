@@ -366,6 +366,8 @@ final class RemoteQueueSession
                     cancelled.onCancelled(why);
                 }
             }
+            case SessionResponse.Drained(long number, long drain) ->
+                    dispatch(number, consumer -> consumer.onDrained(drain));
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->
                     dispatch(number, consumer -> consumer.onAckTimeout(sequence, timeoutMs));
             case SessionResponse.NotLeader _,

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -74,6 +75,8 @@ public final class RemoteSessionManager {
     /// Requests the next [#tick] within milliseconds.
     private volatile Runnable tickTrigger = () -> {};
 
+    private volatile BiPredicate<Integer, Runnable> publishBarrier = (_, _) -> false;
+
     /// @param cluster supplies the leader if no node has [announced itself][#onLeaderElected]
     /// @param random seeds the ids of this process
     /// @param nowMs monotonic time
@@ -95,6 +98,15 @@ public final class RemoteSessionManager {
     /// has work. It may run on any thread.
     public void setTickTrigger(Runnable trigger) {
         tickTrigger = trigger;
+    }
+
+    /// Sets the implementation of [LeaderChannel#awaitPendingPublishes], by raft group.
+    public void setPublishBarrier(BiPredicate<Integer, Runnable> barrier) {
+        publishBarrier = barrier;
+    }
+
+    boolean awaitPendingPublishes(int group, Runnable then) {
+        return publishBarrier.test(group, then);
     }
 
     void requestTick() {

@@ -16,6 +16,7 @@ final class ServedConsumer implements DeliveryListener {
     private final long number;
     private final RemoteDeliveryWindow window = new RemoteDeliveryWindow();
     private @Nullable QueueConsumer consumer;
+    private long deliveryCount;
 
     ServedConsumer(ServedSession session, long number) {
         this.session = session;
@@ -41,6 +42,18 @@ final class ServedConsumer implements DeliveryListener {
         }
     }
 
+    /// See [SessionRequest.Flow].
+    void onFlow(long limit, long drain) {
+        consumer()
+                .setCredit(
+                        limit - deliveryCount,
+                        drain == 0
+                                ? null
+                                : () ->
+                                        session.respond(
+                                                new SessionResponse.Drained(number, drain)));
+    }
+
     @Override
     public void onSubscribed(QueueConsumer source) {
         session.respond(
@@ -55,6 +68,7 @@ final class ServedConsumer implements DeliveryListener {
 
     @Override
     public void onDelivery(QueueConsumer source, Delivery delivery) {
+        deliveryCount++;
         session.respond(new SessionResponse.Delivered(number, delivery));
     }
 

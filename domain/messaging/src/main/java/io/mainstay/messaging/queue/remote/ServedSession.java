@@ -148,6 +148,12 @@ final class ServedSession {
                     consumer.onCredit(bytes);
                 }
             }
+            case SessionRequest.Flow(long number, long limit, long drain) -> {
+                ServedConsumer consumer = consumers.get(number);
+                if (consumer != null) {
+                    consumer.onFlow(limit, drain);
+                }
+            }
             case SessionRequest.Cancel(long call, long number) -> {
                 ServedConsumer consumer = consumers.get(number);
                 if (consumer == null) {
@@ -322,16 +328,7 @@ final class ServedSession {
             return;
         }
         ServedConsumer served = new ServedConsumer(this, request.consumer());
-        ConsumerSpec requested = request.spec();
-        ConsumerSpec spec =
-                new ConsumerSpec(
-                        requested.tag(),
-                        requested.autoAck(),
-                        requested.exclusive(),
-                        requested.prefetch(),
-                        requested.priority(),
-                        served.window(),
-                        requested.offset());
+        ConsumerSpec spec = request.spec().withWindow(served.window());
         consumers.put(request.consumer(), served);
         SessionRequest.Resume earlier = request.resume();
         if (earlier == null) {

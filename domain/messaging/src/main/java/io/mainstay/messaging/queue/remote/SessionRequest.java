@@ -54,6 +54,12 @@ sealed interface SessionRequest {
     /// Grants credit for more deliveries, after this many bytes were forwarded to the client.
     record Credit(long consumer, long bytes) implements SessionRequest {}
 
+    /// Sets the credit of a credited consumer. Since format level 5.
+    ///
+    /// @param limit the total number of deliveries allowed since [Consume]
+    /// @param drain 0, or the number that [SessionResponse.Drained] returns
+    record Flow(long consumer, long limit, long drain) implements SessionRequest {}
+
     record Cancel(long call, long consumer) implements SessionRequest {}
 
     /// Releases a consumer that is cancelled and has no unacked messages.

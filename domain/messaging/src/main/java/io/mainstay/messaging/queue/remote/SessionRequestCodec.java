@@ -3,6 +3,8 @@ package io.mainstay.messaging.queue.remote;
 import io.mainstay.common.Check;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.Durability;
+import io.mainstay.messaging.api.ConsumerOptions;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 
 import java.nio.ByteBuffer;
@@ -31,6 +33,7 @@ final class SessionRequestCodec {
     private static final int RESTORE_UNACKED = 17;
     private static final int LEADER_ELECTED = 18;
     private static final int ALL_READY = 19;
+    private static final int FLOW = 20;
 
     private SessionRequestCodec() {}
 
@@ -61,6 +64,11 @@ final class SessionRequestCodec {
                             .number(resume.waitingBytes());
                     out.numbers(resume.unacked()).numbers(resume.acknowledged());
                 }
+                ConsumerOptions options = c.spec().options();
+                if (!options.isNone()) {
+                    out.flag(options.credited()).text(options.selector()).flag(options.grouped());
+                    out.flag(options.browsing()).flag(options.singleActive());
+                }
             }
             case SessionRequest.RestoreUnacked(long queue, long[] ranges) -> {
                 out.number(RESTORE_UNACKED).number(queue);
@@ -72,6 +80,8 @@ final class SessionRequestCodec {
             }
             case SessionRequest.Credit(long consumer, long bytes) ->
                     out.number(CREDIT).number(consumer).number(bytes);
+            case SessionRequest.Flow(long consumer, long limit, long drain) ->
+                    out.number(FLOW).number(consumer).number(limit).number(drain);
             case SessionRequest.Cancel(long call, long consumer) ->
                     out.number(CANCEL).number(call).number(consumer);
             case SessionRequest.Forget(long consumer) -> out.number(FORGET).number(consumer);
@@ -129,12 +139,8 @@ final class SessionRequestCodec {
             case READY -> new SessionRequest.Ready();
             case LEADER_ELECTED -> new SessionRequest.LeaderElected(in.integer(), in.integer());
             case ALL_READY -> new SessionRequest.AllReady(in.integer(), in.integer());
-            case CONSUME ->
-                    new SessionRequest.Consume(
-                            in.number(),
-                            in.number(),
-                            in.spec(),
-                            in.flag() ? decodeResume(in) : null);
+            case CONSUME -> decodeConsume(in);
+            case FLOW -> new SessionRequest.Flow(in.number(), in.number(), in.number());
             case RESTORE_UNACKED -> new SessionRequest.RestoreUnacked(in.number(), in.numbers());
             case SETTLE ->
                     new SessionRequest.Settle(in.number(), decodeSettlement(in), in.numbers());
@@ -165,6 +171,20 @@ final class SessionRequestCodec {
                     throw new Check.InvariantViolation(
                             "Unknown queue session request kind " + kind);
         };
+    }
+
+    private static SessionRequest decodeConsume(SessionFieldReader in) {
+        long consumer = in.number();
+        long queue = in.number();
+        ConsumerSpec spec = in.spec();
+        SessionRequest.Resume resume = in.flag() ? decodeResume(in) : null;
+        if (in.hasMore()) {
+            spec =
+                    spec.withOptions(
+                            new ConsumerOptions(
+                                    in.flag(), in.text(), in.flag(), in.flag(), in.flag()));
+        }
+        return new SessionRequest.Consume(consumer, queue, spec, resume);
     }
 
     private static SessionRequest.Resume decodeResume(SessionFieldReader in) {

@@ -24,6 +24,9 @@ sealed interface SessionResponse {
     /// The leader has cancelled the subscription without a request.
     record Cancelled(long consumer, String reason) implements SessionResponse {}
 
+    /// Ends the drain of a [SessionRequest.Flow].
+    record Drained(long consumer, long drain) implements SessionResponse {}
+
     record TimedOut(long consumer, long sequence, long timeoutMs) implements SessionResponse {}
 
     /// The sender is not, or no longer, the raft group's leader. The session has ended.

@@ -29,6 +29,7 @@ final class SessionResponseCodec {
     private static final int COMMITTED = 12;
     private static final int PROPOSED = 13;
     private static final int NOT_LEADER = 14;
+    private static final int DRAINED = 15;
 
     private static final int APPLIED = 0;
     private static final int ACCEPTED = 1;
@@ -55,6 +56,8 @@ final class SessionResponseCodec {
                     out.number(CANCELLED).number(consumer).text(why);
             case SessionResponse.TimedOut(long consumer, long sequence, long timeoutMs) ->
                     out.number(TIMED_OUT).number(consumer).number(sequence).number(timeoutMs);
+            case SessionResponse.Drained(long consumer, long drain) ->
+                    out.number(DRAINED).number(consumer).number(drain);
             case SessionResponse.Done(long call) -> out.number(DONE).number(call);
             case SessionResponse.Rejected(long call, Reason reason, String message) ->
                     out.number(REJECTED).number(call).number(reason.number()).text(message);
@@ -108,6 +111,7 @@ final class SessionResponseCodec {
             case DELIVERED -> new SessionResponse.Delivered(in.number(), in.delivery());
             case CANCELLED -> new SessionResponse.Cancelled(in.number(), in.text());
             case TIMED_OUT -> new SessionResponse.TimedOut(in.number(), in.number(), in.number());
+            case DRAINED -> new SessionResponse.Drained(in.number(), in.number());
             case DONE -> new SessionResponse.Done(in.number());
             case REJECTED -> new SessionResponse.Rejected(in.number(), reason(in), in.text());
             case GOT -> {

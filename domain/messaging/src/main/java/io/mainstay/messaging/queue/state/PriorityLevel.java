@@ -125,6 +125,12 @@ public final class PriorityLevel {
         return range != null && range.getValue() >= from ? range.getValue() + 1 : from;
     }
 
+    /// Returns the first settled number after an unsettled one; `tail` if there is none.
+    public long nextSettled(long number) {
+        Long next = settled.higherKey(number);
+        return next == null ? tail : next;
+    }
+
     /// Returns the lowest address of an unsettled message, or a lower one from its block;
     /// `Long.MAX_VALUE` if there is none.
     long lowestAddress() {

@@ -109,6 +109,17 @@ final class PublishApplier {
         return allStored ? stored : -stored - 1;
     }
 
+    /// @param space triples of queue id, messages and body bytes
+    boolean hasSpace(long[] space) {
+        for (int i = 0; i + 2 < space.length; i += 3) {
+            QueueState queue = queues.get(space[i]);
+            if (queue != null && queue.wouldReject(space[i + 1], space[i + 2])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Records that the queue has the message, so that a retry is detected as a duplicate.
     private void recordSequence(long queue, @Nullable Once once, long timeMs) {
         if (once != null) {

@@ -60,6 +60,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// The last queue that [#shrinkSome] visited.
     private long lastShrunkQueue = Long.MIN_VALUE;
 
+    private long currentOffset = -1;
+
+    /// Whether a guard of the entry at `currentOffset` has failed.
+    private boolean aborted;
+
     private final ChunkedBodyIndex chunkedBodies = new ChunkedBodyIndex();
     private final HeldCommands held = new HeldCommands();
     private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
@@ -215,6 +220,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public Applied<PublishReply> apply(long offset, long timeMs, QueueCommand command) {
+        aborted &= offset == currentOffset;
+        currentOffset = offset;
         held.expire(timeMs);
         chunkedBodies.expire(timeMs);
         if (command instanceof Numbered numbered) {
@@ -240,6 +247,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     private Applied<PublishReply> apply(long timeMs, QueueCommand command) {
+        if (aborted) {
+            if (command instanceof CommitHeld commit) {
+                held.take(commit);
+            }
+            return STORED;
+        }
         return switch (command) {
             case Publish publish -> publishes.publish(timeMs, publish, null);
             case Chunk(long process, long upload, long address, int bytes) -> {
@@ -262,6 +275,10 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 yield STORED;
             }
             case CommitHeld commit -> commit(timeMs, commit);
+            case QueueCommand.Guard guard -> {
+                aborted = !guard.ownsAcked() || !publishes.hasSpace(guard.space());
+                yield aborted ? INCOMPLETE : STORED;
+            }
             case Numbered numbered ->
                     throw new IllegalArgumentException(
                             "A Numbered command must be the first of its entry: " + numbered);
@@ -437,6 +454,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public void restore(int version, StoredInput section) {
+        aborted = false;
         queues.values().forEach(queue -> queue.levels.values().forEach(PriorityLevel::releaseHeap));
         queues.clear();
         chunkedBodies.clear();

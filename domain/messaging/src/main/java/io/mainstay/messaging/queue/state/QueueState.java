@@ -97,7 +97,11 @@ public final class QueueState {
     }
 
     boolean wouldReject(int bodyBytes) {
-        return rejectLength >= 0 && messages >= rejectLength
+        return wouldReject(1, bodyBytes);
+    }
+
+    boolean wouldReject(long count, long bodyBytes) {
+        return rejectLength >= 0 && messages + count > rejectLength
                 || rejectBytes >= 0 && bytes + bodyBytes > rejectBytes;
     }
 

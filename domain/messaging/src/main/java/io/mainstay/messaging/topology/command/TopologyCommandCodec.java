@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology.command;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
@@ -87,6 +88,9 @@ public final class TopologyCommandCodec {
             case ConnectionClosed _ -> FormatLevel.FIRST;
             case ApplyChange(int _, PutVhost vhost) ->
                     hasDescriptionOnly(vhost) ? FormatLevel.FIRST : VHOST_PROFILE_LEVEL;
+            case ApplyChange(int _, DeclareExchange exchange)
+                    when exchange.equals(ScheduledDelivery.declaration(exchange.vhost())) ->
+                    FormatLevel.V0_3;
             case ApplyChange(int _, TopologyChange change) ->
                     isNodeLocal(change) ? NODE_ID_LEVEL : FormatLevel.FIRST;
         };

@@ -20,6 +20,15 @@ public final class ColocationArgument {
         return arguments.get(NAME) instanceof String partner && !partner.isEmpty() ? partner : null;
     }
 
+    public static boolean isJms(FieldTable arguments) {
+        return QueueView.JMS_COLOCATION.equals(of(arguments));
+    }
+
+    /// Returns the queue that the argument names, if any.
+    public static @Nullable String partnerOf(FieldTable arguments) {
+        return isJms(arguments) ? null : of(arguments);
+    }
+
     /// Rejects a declaration in which the argument would have no effect.
     public static @Nullable Rejected validate(DeclareQueue request, boolean isFinalized) {
         if (request.arguments().get(NAME) == null) {

@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology.rules;
 import io.mainstay.messaging.api.ExchangeView.Routing;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
@@ -64,6 +65,10 @@ public final class ExchangeRules {
                 "");
     }
 
+    public static boolean isScheduler(DeclareExchange request) {
+        return request.equals(ScheduledDelivery.declaration(request.vhost()));
+    }
+
     /// Whether the name is reserved for the broker.
     public static boolean isReserved(String name) {
         return name.startsWith(RESERVED_PREFIX);
@@ -85,7 +90,7 @@ public final class ExchangeRules {
 
     /// Validates the declaration of a new exchange. Returns `null` if it is valid.
     public static @Nullable Rejected validate(DeclareExchange request) {
-        if (isReserved(request.name())) {
+        if (isReserved(request.name()) && !isScheduler(request)) {
             return new Rejected(
                     Reason.ACCESS_REFUSED,
                     "exchange name '" + request.name() + "' contains reserved prefix 'amq.*'");

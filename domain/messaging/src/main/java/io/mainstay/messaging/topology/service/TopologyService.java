@@ -23,6 +23,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
+import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
@@ -93,6 +94,12 @@ public final class TopologyService implements Topology {
         placer = queuePlacer;
     }
 
+    /// Returns whether the cluster has format level 5.
+    public boolean isFinalized() {
+        QueuePlacer current = placer;
+        return current == null || current.isEnabled().getAsBoolean();
+    }
+
     /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
     /// accepting clients.
     public CompletableFuture<TopologyOutcome> boot() {
@@ -143,6 +150,9 @@ public final class TopologyService implements Topology {
         Rejected rejection = TopologyChangeRules.validate(change);
         if (rejection == null && change instanceof TopologyChange.PutPolicy policy) {
             rejection = QueueTierRules.validate(policy.definition(), tierUnavailable.get());
+        }
+        if (rejection == null && change instanceof TopologyChange.Bind bind) {
+            rejection = BindingFilter.validate(bind.arguments(), isFinalized());
         }
         if (rejection == null && change instanceof DeclareQueue queue) {
             rejection = QueueRules.validateTopicNamespace(queue, hasTopicNamespace);

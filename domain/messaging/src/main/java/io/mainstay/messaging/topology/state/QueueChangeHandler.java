@@ -6,6 +6,7 @@ import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -19,6 +20,8 @@ import io.mainstay.messaging.topology.rules.QueueArgument;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
@@ -64,8 +67,8 @@ final class QueueChangeHandler {
         QueueView current = vhost == null ? null : vhost.queue(request.name());
         if (current != null) {
             return Objects.equals(
-                            ColocationArgument.of(current.arguments()),
-                            ColocationArgument.of(request.arguments()))
+                            ColocationArgument.partnerOf(current.arguments()),
+                            ColocationArgument.partnerOf(request.arguments()))
                     ? declareInGroup(current.group(), offset, request)
                     : ColocationArgument.reject(request, "the queue exists with a different value");
         }
@@ -74,6 +77,10 @@ final class QueueChangeHandler {
         List<QueueView> partners = vhost == null ? List.of() : partnersOf(vhost, request);
         if (!partners.isEmpty()) {
             return declareColocated(partners, factor, offset, request);
+        }
+        if (ColocationArgument.isJms(request.arguments())
+                && jmsGroup(request.vhost(), factor) instanceof DataGroup group) {
+            return declareInGroup(group.id(), offset, request);
         }
         if (groups.initialCount() == 1 && factor == DataGroups.DEFAULT_FACTOR) {
             // With groups.data=1, release 0.2.0 made every transaction over such queues atomic.
@@ -91,11 +98,23 @@ final class QueueChangeHandler {
                 : declareInGroup(chosen.getFirst(), offset, request);
     }
 
+    /// Returns the group of the virtual host's JMS queues with this factor. The first one joins the scheduled messages, whose group the slot map fixes.
+    private @Nullable DataGroup jmsGroup(String vhost, int factor) {
+        return Stream.concat(
+                        state.queues.allColocatedWith(vhost, QueueView.JMS_COLOCATION).stream()
+                                .map(QueueView::group),
+                        Stream.of(slots.get().groupOf(vhost, ScheduledDelivery.EXCHANGE)))
+                .map(dataGroups.get()::find)
+                .filter(group -> group != null && group.isActive() && group.factor() == factor)
+                .findFirst()
+                .orElse(null);
+    }
+
     /// Returns the queues whose raft group a new one must share.
     private List<QueueView> partnersOf(VhostState vhost, DeclareQueue request) {
         String named =
                 Objects.requireNonNullElse(
-                        ColocationArgument.of(request.arguments()), request.name());
+                        ColocationArgument.partnerOf(request.arguments()), request.name());
         return Stream.of(
                         vhost.queue(named),
                         state.queues.findColocatedWith(vhost.name(), named),

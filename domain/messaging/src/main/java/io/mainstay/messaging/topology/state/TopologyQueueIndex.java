@@ -6,6 +6,7 @@ import io.mainstay.messaging.topology.rules.ColocationArgument;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -28,6 +29,12 @@ final class TopologyQueueIndex {
     @Nullable QueueView findColocatedWith(String vhost, String partner) {
         TreeMap<Long, QueueView> found = byPartner.get(partnerKey(vhost, partner));
         return found == null ? null : found.firstEntry().getValue();
+    }
+
+    /// Returns the queues whose [ColocationArgument] has this value, the oldest first.
+    Collection<QueueView> allColocatedWith(String vhost, String partner) {
+        TreeMap<Long, QueueView> found = byPartner.get(partnerKey(vhost, partner));
+        return found == null ? List.of() : found.values();
     }
 
     void put(QueueView queue) {

@@ -1,6 +1,10 @@
 package io.mainstay.messaging.topology.view;
 
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.topology.rules.BindingFilter;
+
+import java.util.List;
 
 /// The resolved destination of a binding: a queue or an exchange.
 public sealed interface BindingTarget {
@@ -20,5 +24,20 @@ public sealed interface BindingTarget {
         public Object key() {
             return name;
         }
+    }
+
+    /// A destination that receives only the messages that pass the binding's filter.
+    record Filtered(BindingTarget destination, FieldTable arguments, BindingFilter filter)
+            implements BindingTarget {
+        @Override
+        public Object key() {
+            return List.of(destination.key(), arguments);
+        }
+    }
+
+    /// Adds the filter in a binding's arguments, if they have one.
+    default BindingTarget filteredBy(FieldTable arguments) {
+        BindingFilter filter = BindingFilter.of(arguments);
+        return filter == null ? this : new Filtered(this, arguments, filter);
     }
 }

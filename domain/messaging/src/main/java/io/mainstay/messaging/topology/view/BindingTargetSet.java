@@ -65,23 +65,25 @@ final class BindingTargetSet {
 
     static final class TargetArrays {
         final QueueView[] queues;
-        final String[] exchanges;
 
-        private TargetArrays(List<QueueView> queues, List<String> exchanges) {
+        /// The exchanges and the filtered targets.
+        final BindingTarget[] indirect;
+
+        private TargetArrays(List<QueueView> queues, List<BindingTarget> indirect) {
             this.queues = queues.toArray(QueueView[]::new);
-            this.exchanges = exchanges.toArray(String[]::new);
+            this.indirect = indirect.toArray(BindingTarget[]::new);
         }
 
         private static TargetArrays of(List<CountedTarget> counted) {
             List<QueueView> queues = new ArrayList<>(counted.size());
-            List<String> exchanges = new ArrayList<>();
+            List<BindingTarget> indirect = new ArrayList<>();
             for (CountedTarget each : counted) {
                 switch (each.target) {
                     case ToQueue(QueueView queue) -> queues.add(queue);
-                    case ToExchange(String name) -> exchanges.add(name);
+                    case ToExchange _, BindingTarget.Filtered _ -> indirect.add(each.target);
                 }
             }
-            return new TargetArrays(queues, exchanges);
+            return new TargetArrays(queues, indirect);
         }
     }
 }

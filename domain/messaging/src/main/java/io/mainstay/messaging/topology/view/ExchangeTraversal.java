@@ -38,6 +38,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
     private @Nullable Set<String> seenExchanges;
 
     private boolean matched;
+    private Supplier<FieldTable> message = () -> FieldTable.EMPTY;
 
     ExchangeTraversal(
             PersistentMap<String, RoutedExchange> exchanges,
@@ -53,6 +54,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
     }
 
     void traverse(List<String> routingKeys, Supplier<FieldTable> headers) {
+        message = headers;
         toVisit.add(start);
         for (int i = 0; i < toVisit.size(); i++) {
             RoutedExchange exchange = toVisit.get(i);
@@ -77,6 +79,11 @@ final class ExchangeTraversal implements BindingTargetCollector {
         switch (target) {
             case ToQueue(QueueView queue) -> addQueue(queue);
             case ToExchange(String name) -> addExchange(name);
+            case BindingTarget.Filtered filtered -> {
+                if (filtered.filter().matches(message)) {
+                    add(filtered.destination());
+                }
+            }
         }
     }
 
@@ -86,8 +93,8 @@ final class ExchangeTraversal implements BindingTargetCollector {
         for (QueueView queue : flat.queues) {
             addQueue(queue);
         }
-        for (String exchange : flat.exchanges) {
-            addExchange(exchange);
+        for (BindingTarget target : flat.indirect) {
+            add(target);
         }
     }
 

@@ -221,7 +221,7 @@ public final class ImmutableVhostView implements VhostView {
         }
         BindingTargetSet.TargetArrays flat = targets.arrays();
         boolean queuesOnly =
-                flat.exchanges.length == 0
+                flat.indirect.length == 0
                         && (flat.queues.length > 0 || exchange.view().alternate().isEmpty());
         // A non-empty list is scanned once per queue, which is slower than a set for many queues.
         if (!queuesOnly || (!into.isEmpty() && flat.queues.length > 4)) {

@@ -22,11 +22,16 @@ public record RoutedExchange(
 
     public RoutedExchange with(BindingView binding, long number, BindingTarget target) {
         return new RoutedExchange(
-                view, routes.with(binding, number, target), bindings.with(binding, number));
+                view,
+                routes.with(binding, number, target.filteredBy(binding.arguments())),
+                bindings.with(binding, number));
     }
 
     public RoutedExchange without(BindingView binding, BindingTarget target) {
-        return new RoutedExchange(view, routes.without(binding, target), bindings.without(binding));
+        return new RoutedExchange(
+                view,
+                routes.without(binding, target.filteredBy(binding.arguments())),
+                bindings.without(binding));
     }
 
     /// Returns a copy in which one binding leads to a newer view of the same queue.
@@ -34,6 +39,9 @@ public record RoutedExchange(
             BindingView binding, BindingTarget before, BindingTarget after) {
         long number = Check.present(bindings.get(binding), "Binding %s does not exist", binding);
         return new RoutedExchange(
-                view, routes.without(binding, before).with(binding, number, after), bindings);
+                view,
+                routes.without(binding, before.filteredBy(binding.arguments()))
+                        .with(binding, number, after.filteredBy(binding.arguments())),
+                bindings);
     }
 }

@@ -43,6 +43,28 @@ class QueueSimulationTest {
         assertThat(counts.afterDelay).isPositive();
     }
 
+    /// Every other run has no disconnects of client nodes, which suspend the check of message groups.
+    @Test
+    void creditSelectorsGroupsAndJmsTransactionsSurviveFaults() {
+        for (boolean quiet : List.of(true, false)) {
+            List<SimJmsClients> runs = new ArrayList<>();
+            run(
+                    "creditSelectorsGroupsAndJmsTransactionsSurviveFaults",
+                    1,
+                    3,
+                    () -> FaultMix.withGoodClocks(5_000, 30),
+                    () -> {
+                        QueueWorkload workload = new QueueWorkload(false, QueueBugInjector.NONE);
+                        runs.clear();
+                        runs.add(workload.useJmsClients());
+                        return quiet ? workload.quiet() : workload;
+                    });
+            SimJmsClients last = runs.getLast();
+            assertThat(List.of(last.drains, last.browsed, last.released, last.committed.size()))
+                    .doesNotContain(0);
+        }
+    }
+
     /// A message passes through a dozen threads and connections, each taking up to a millisecond
     /// here, and two syncs. Any 10 ms polling or lingering would show in the latency.
     @Test

@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /// Runs messaging on the nodes of a simulation: the production state machine, dispatchers,
 /// ingresses and sessions, with clients that publish and consume during faults. Each group also has
@@ -79,6 +80,7 @@ final class QueueWorkload implements SimWorkload {
     private final int nodes;
 
     private boolean quiet;
+    private @Nullable SimJmsClients jmsClients;
 
     /// @param singleVoter whether groups have only one voter
     QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
@@ -105,6 +107,12 @@ final class QueueWorkload implements SimWorkload {
     QueueWorkload quiet() {
         quiet = true;
         return this;
+    }
+
+    /// Replaces all clients with ones that use consumer options.
+    SimJmsClients useJmsClients() {
+        jmsClients = new SimJmsClients(this);
+        return jmsClients;
     }
 
     boolean isQuiet() {
@@ -372,6 +380,15 @@ final class QueueWorkload implements SimWorkload {
     }
 
     private void startClients(RandomGenerator random) {
+        if (jmsClients != null) {
+            RandomGenerator its = new SplittableRandom(random.nextLong());
+            jmsClients.start(
+                    IntStream.range(FIRST_REMOTE_NODE, FIRST_REMOTE_NODE + REMOTE_NODES)
+                            .mapToObj(id -> new SimRemoteNode(id, this, links(), nodes, its, null))
+                            .toList(),
+                    its);
+            return;
+        }
         for (int group = 1; group <= DATA_GROUPS; group++) {
             SimQueueClients its =
                     new SimQueueClients(this, new SplittableRandom(random.nextLong()), group);
@@ -425,6 +442,10 @@ final class QueueWorkload implements SimWorkload {
                 requireBeforeDeadline("not everything is answered", remote::toString);
                 return false;
             }
+        }
+        if (jmsClients != null && !jmsClients.isFinished()) {
+            requireBeforeDeadline("a commit or drain is pending", jmsClients::toString);
+            return false;
         }
         Collection<SentMessage> missing = messageChecker.missing();
         require(missing.isEmpty(), "confirmed and in no queue any more: %s", missing);

@@ -37,6 +37,9 @@ record SentMessage(
     }
 
     FieldTable headers() {
+        if (routingKey.equals(SimJmsClients.ROUTING_KEY)) {
+            return SimJmsClients.headers(id);
+        }
         return delayMs == 0 ? FieldTable.EMPTY : new FieldTable(Map.of(DelayHeader.NAME, delayMs));
     }
 
@@ -45,7 +48,7 @@ record SentMessage(
         // A delayed or dead-lettered message is republished with the delivery mode in its
         // properties.
         MessageProperties persistent = MessageProperties.NONE.withDeliveryMode(2);
-        return (delayMs == 0 ? persistent : persistent.withHeaders(headers())).bytes();
+        return (headers().isEmpty() ? persistent : persistent.withHeaders(headers())).bytes();
     }
 
     @Override

@@ -193,6 +193,15 @@ final class SimTopology {
         return Objects.requireNonNull(delayed.get(group));
     }
 
+    /// Declares a queue as a JMS client would.
+    QueueView declareJms(int group, String prefix) {
+        String name = nameInGroup(group, prefix);
+        create(name, null, Map.of(QueueView.COLOCATE_WITH, QueueView.JMS_COLOCATION));
+        view = machines.view();
+        kinds.put(machines.queue(name).id(), Kind.FAR);
+        return machines.queue(name);
+    }
+
     // --- transient queues -----------------------------------------------------------------------
 
     /// Returns the name of the group's transient queue with this deletion cause.

@@ -278,4 +278,22 @@ class HeldCommandsTest {
         assertThat(other.digest()).isEqualTo(machine.digest());
         return other;
     }
+
+    @Test
+    void failedGuardSkipsOnlyTheRestOfItsEntry() {
+        QueueMachine machine = machine();
+        apply(machine, 1, new QueueCommand.Open(QUEUE, 2, -1));
+        apply(machine, 2, message(1_000));
+        apply(machine, 3, held(1, message(2_000)));
+        assertThat(apply(machine, 4, new QueueCommand.Guard(true, new long[] {QUEUE, 2, 20})))
+                .isEqualTo(PublishReply.INCOMPLETE);
+        apply(machine, 4, new CommitHeld(PROCESS, 1, 1));
+        assertThat(messages(machine)).isEqualTo(1);
+        assertThat(apply(machine, 5, new QueueCommand.Guard(false, new long[0])))
+                .isEqualTo(PublishReply.INCOMPLETE);
+        apply(machine, 5, new Settle(QUEUE, new long[] {0, 0}));
+        apply(machine, 6, new QueueCommand.Guard(true, new long[] {QUEUE, 1, 10}));
+        apply(machine, 6, message(3_000));
+        assertThat(messages(machine)).isEqualTo(2);
+    }
 }

@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.FieldTable;
@@ -207,5 +208,17 @@ class QueuePlacerTest {
     void clusterWithOneInitialGroupKeepsItsQueuesTogether() {
         initialCount = 1;
         assertThat(place(4, Map.of())).containsOnly(1);
+    }
+
+    @Test
+    void jmsQueuesShareTheSchedulersGroupAndMayBeRedeclaredWithoutTheArgument() {
+        Map<String, Object> jms = Map.of(QueueView.COLOCATE_WITH, QueueView.JMS_COLOCATION);
+        int group = place("first", jms).id();
+        addGroups(3);
+        topology.assertApplied(ScheduledDelivery.declaration(VHOST));
+        topology = topology.restored();
+        assertThat(ScheduledDelivery.queue(topology.vhost()).group()).isEqualTo(group);
+        assertThat(place(4, jms)).containsOnly(group);
+        assertThat(place("first", Map.of()).id()).isEqualTo(group);
     }
 }
