@@ -101,7 +101,8 @@ public abstract class TestNode implements AutoCloseable {
                 : URI.create(url.contains("://") ? url : "http://" + url).getPort();
     }
 
-    private int port(String listener) {
+    /// Port of a listener on loopback; 0 if the node does not listen there.
+    public int port(String listener) {
         return ports.getOrDefault(listener, 0);
     }
 

@@ -53,6 +53,11 @@ public final class BrokerClient {
     public BrokerClient(
             ClientServices services, MessagingClient.Identity identity, ClientTransport transport)
             throws ClientException {
+        if (!services.messaging().isFinalized()) {
+            throw new ClientException(
+                    Kind.UNAVAILABLE,
+                    "this protocol is available once all nodes are upgraded: run 'mainstay cluster finalize'");
+        }
         this.transport = transport;
         this.core =
                 new MessagingClient<>(

@@ -233,7 +233,7 @@ public final class ClientConsumer {
                             ? table.skipTag()
                             : table.add(ClientConsumer.this, delivery.sequence());
             if (closed) {
-                requeueIfClosed();
+                settle(tag, false, Settlement.RELEASE);
                 return;
             }
             unacked.set(table.count());

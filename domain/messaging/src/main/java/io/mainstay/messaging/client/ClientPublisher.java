@@ -6,6 +6,7 @@ import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.message.MessageProperties;
@@ -70,6 +71,30 @@ public final class ClientPublisher {
             ComposedMessage message, List<QueueView> targets, @Nullable Consumer<Result> done)
             throws ClientException {
         send(admit(message, targets, done != null), done);
+    }
+
+    /// Stores a message until its `x-delay` has passed, and then routes it. Needs [ClientTopology#enableScheduling].
+    public void schedule(ComposedMessage message, @Nullable Consumer<Result> done)
+            throws ClientException {
+        publish(message, routeScheduled(message), done);
+    }
+
+    /// Authorizes the message now, since there is no user when it is due.
+    List<QueueView> routeScheduled(ComposedMessage message) throws ClientException {
+        List<QueueView> targets = route(message);
+        if (message.delayMs() == 0) {
+            return targets;
+        }
+        if (isDirectReply(message) || HeldPublishHandler.handles(message.decodedProperties())) {
+            throw new ClientException(
+                    Kind.UNSUPPORTED, "a direct reply or a held message cannot be scheduled");
+        }
+        QueueView scheduler = ScheduledDelivery.queue(client.vhost());
+        if (scheduler == null) {
+            throw new ClientException(
+                    Kind.UNAVAILABLE, "the exchange for scheduled messages was deleted");
+        }
+        return List.of(scheduler);
     }
 
     /// Authorizes and routes a message without publishing it.

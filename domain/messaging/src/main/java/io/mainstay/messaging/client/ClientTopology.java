@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
@@ -37,12 +38,30 @@ public final class ClientTopology {
         return retrying(
                 () -> {
                     checkNames(change);
-                    CompletableFuture<Done> result = new CompletableFuture<>();
-                    core.change(
-                            new TopologyAuthorizer<>(core).authorize(change),
-                            outcome -> complete(result, outcome));
-                    return result;
+                    return propose(new TopologyAuthorizer<>(core).authorize(change));
                 });
+    }
+
+    /// Applies a change that the server makes on its own authority, without the user's permissions.
+    public CompletableFuture<Done> changeUnchecked(TopologyChange change) {
+        return retrying(() -> propose(change));
+    }
+
+    private CompletableFuture<Done> propose(TopologyChange change) {
+        CompletableFuture<Done> result = new CompletableFuture<>();
+        core.change(change, outcome -> complete(result, outcome));
+        return result;
+    }
+
+    /// Prepares the virtual host for [ClientPublisher#schedule].
+    public CompletableFuture<Void> enableScheduling() {
+        return retrying(
+                        () ->
+                                ScheduledDelivery.queue(client.vhost()) != null
+                                        ? CompletableFuture.completedFuture(Done.UNCHANGED)
+                                        : propose(
+                                                ScheduledDelivery.declaration(client.vhostName())))
+                .thenAccept(_ -> {});
     }
 
     /// Completes a future with the outcome of a change.

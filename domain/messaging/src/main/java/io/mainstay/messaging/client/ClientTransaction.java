@@ -8,6 +8,8 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientPublisher.Admitted;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +46,16 @@ public final class ClientTransaction {
     ///
     /// @return false if it is routed to no queue
     public boolean publish(ComposedMessage message) throws ClientException {
+        return buffer(message, null);
+    }
+
+    /// Buffers a message for [ClientPublisher#schedule].
+    public boolean schedule(ComposedMessage message) throws ClientException {
+        return buffer(message, client.publisher().routeScheduled(message));
+    }
+
+    private boolean buffer(ComposedMessage message, @Nullable List<QueueView> targets)
+            throws ClientException {
         checkCapacity();
         if (HeldPublishHandler.handles(message.decodedProperties())
                 || ClientPublisher.isDirectReply(message)) {
@@ -51,7 +63,7 @@ public final class ClientTransaction {
                     Kind.UNSUPPORTED,
                     "a transaction cannot contain direct replies, or messages with x-hold, x-commit or x-rollback");
         }
-        Admitted admitted = client.publisher().admit(message, null, false);
+        Admitted admitted = client.publisher().admit(message, targets, false);
         publishes.add(admitted);
         long size =
                 (long) message.bodyBytes()

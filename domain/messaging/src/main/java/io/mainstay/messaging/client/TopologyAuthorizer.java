@@ -80,7 +80,8 @@ public final class TopologyAuthorizer<E extends Exception> {
             if (!generated) {
                 checkNotReserved("queue", name);
             }
-            if (arguments.get(QueueView.COLOCATE_WITH) instanceof String partner) {
+            if (arguments.get(QueueView.COLOCATE_WITH) instanceof String partner
+                    && !partner.equals(QueueView.JMS_COLOCATION)) {
                 permissions.checkQueue(Operation.READ, partner);
             }
             if (arguments.get("x-dead-letter-exchange") instanceof String exchange) {
