@@ -170,6 +170,7 @@
     <nacos-3.version>3.1.1</nacos-3.version>
     <kafka-older.version>3.9.1</kafka-older.version>
     <zookeeper-of-kafka.version>3.8.4</zookeeper-of-kafka.version>
+    <activemq.version>6.1.8</activemq.version>
     <spring-boot.version>4.0.9</spring-boot.version>
     <spring-cloud.version>2025.1.2</spring-cloud.version>
     <spring-boot-older.version>3.4.5</spring-boot-older.version>
@@ -526,6 +527,7 @@
         <module>it/fixtures/rocketmq-peer</module>
         <module>it/fixtures/redis-frameworks</module>
         <module>it/fixtures/seata-older</module>
+        <module>it/fixtures/activemq-spring</module>
         <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>

@@ -148,6 +148,11 @@ public final class ExamplePaths {
         return target("it/fixtures/gateway-peer");
     }
 
+    /// An application on ActiveMQ's starter, and an old client; built for long tests only.
+    public static Path activeMqSpring() {
+        return target("it/fixtures/activemq-spring");
+    }
+
     /// Spring's libraries for Redis, and ShedLock; built for long tests only.
     public static Path redisFrameworks() {
         return target("it/fixtures/redis-frameworks");

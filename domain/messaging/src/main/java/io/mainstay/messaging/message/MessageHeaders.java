@@ -77,10 +77,9 @@ public final class MessageHeaders {
     /// Returns the time of expiry, or 0 if it is unknown. Dead-lettering removes the TTL, and with
     /// it the expiry.
     public static long expirationMs(MessageProperties properties) {
-        return properties.has(Property.EXPIRATION)
-                        && properties.headers().get(EXPIRATION) instanceof Long ms
-                ? ms
-                : 0;
+        boolean isRemoved =
+                !properties.has(Property.EXPIRATION) && properties.headers().get("x-death") != null;
+        return !isRemoved && properties.headers().get(EXPIRATION) instanceof Long ms ? ms : 0;
     }
 
     public static int jmsPriority(MessageProperties properties) {

@@ -1,0 +1,350 @@
+package io.mainstay.head.openwire;
+
+import io.mainstay.head.openwire.wire.OpenWireFrameWriter;
+import io.mainstay.head.openwire.wire.OpenWireId;
+import io.mainstay.head.openwire.wire.OpenWireMessage;
+import io.mainstay.head.openwire.wire.OpenWireMessageId;
+import io.mainstay.head.openwire.wire.OpenWireRequest;
+import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
+import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
+import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
+import io.mainstay.messaging.api.ConsumerOptions;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.StreamOffset;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.ClientConsumer;
+import io.mainstay.messaging.client.ClientErrors;
+import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.JmsSubscription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// One consumer or browser: turns its prefetch and pulls into credit, deliveries into dispatches,
+/// and acks into settlements. Confined to the event loop.
+final class OpenWireConsumer implements ClientConsumer.Listener {
+
+    /// Credit is returned in batches of this fraction of the prefetch.
+    private static final int CREDIT_BATCHES = 8;
+
+    private static final int MAX_RENAMED = 1_024;
+
+    /// Part of the cause with which a `failover:` client rejects a message that it has seen before.
+    private static final String DUPLICATE_CAUSE = "Suppressing duplicate delivery";
+
+    private final OpenWireContext context;
+    private final ConsumerInfo info;
+    private final TempDestinationAdvisor advisor;
+    private final LongSupplier dispatchNumbers;
+    private final DispatchedMessages messages = new DispatchedMessages();
+
+    /// The keys of messages that get another key at their next dispatch.
+    private final LinkedHashSet<OpenWireMessageId.Key> renamed = new LinkedHashSet<>();
+
+    private @Nullable ClientConsumer source;
+    private String producerName = "";
+    private int prefetch;
+    private int credit;
+    private boolean browsePaused;
+    private boolean stopped;
+    private long pullCount;
+    private @Nullable Future<?> pullTimer;
+
+    OpenWireConsumer(
+            OpenWireContext context,
+            ConsumerInfo info,
+            TempDestinationAdvisor advisor,
+            LongSupplier dispatchNumbers) {
+        this.context = context;
+        this.info = info;
+        this.advisor = advisor;
+        this.dispatchNumbers = dispatchNumbers;
+    }
+
+    ConsumerInfo info() {
+        return info;
+    }
+
+    private JmsSubscription subscription() {
+        return new JmsSubscription(
+                info.destination(),
+                info.subscription(),
+                info.subscription() != null,
+                false,
+                false,
+                info.selector(),
+                info.noLocal());
+    }
+
+    private ClientConsumer source() {
+        return Objects.requireNonNull(source);
+    }
+
+    CompletableFuture<Void> start() {
+        return context.jms()
+                .subscribe(subscription())
+                .thenCompose(this::consume)
+                .thenAccept(
+                        started -> {
+                            source = started;
+                            producerName = "ID:queue-" + started.queue().id();
+                            setPrefetch(info.prefetch());
+                        });
+    }
+
+    private CompletableFuture<ClientConsumer> consume(QueueView queue) {
+        boolean isQueue = !info.destination().isTopic();
+        String selector = isQueue && info.selector() != null ? info.selector() : "";
+        ConsumerSpec spec =
+                new ConsumerSpec(
+                                info.id().session() + ":" + info.id().value(),
+                                false,
+                                false,
+                                0,
+                                info.priority(),
+                                null,
+                                new StreamOffset.Next())
+                        .withOptions(
+                                new ConsumerOptions(
+                                        true,
+                                        selector,
+                                        isQueue,
+                                        info.browser(),
+                                        isQueue && info.exclusive() && !info.browser()));
+        return context.client()
+                .consume(queue, spec, this)
+                .exceptionallyCompose(
+                        failure ->
+                                context.jms()
+                                        .release(subscription(), queue)
+                                        .thenCompose(_ -> CompletableFuture.failedFuture(failure)));
+    }
+
+    void setPrefetch(int size) {
+        prefetch = size;
+        grantCredit();
+    }
+
+    private void grantCredit() {
+        int wanted = prefetch - messages.bufferedCount();
+        if (stopped || browsePaused || wanted - credit < Math.max(1, prefetch / CREDIT_BATCHES)) {
+            return;
+        }
+        credit = wanted;
+        browsePaused = info.browser();
+        source().handle().setCredit(wanted, info.browser() ? this::onBrowseDrained : null);
+    }
+
+    private void onBrowseDrained() {
+        if (credit > 0) {
+            dispatchNothing();
+        } else {
+            browsePaused = false;
+            grantCredit();
+        }
+    }
+
+    /// Dispatches one message, or after the timeout an empty dispatch.
+    void pull(long timeoutMs) {
+        if (prefetch > 0) {
+            return;
+        }
+        endPull();
+        credit = 1;
+        if (timeoutMs < 0) {
+            drainPull();
+            return;
+        }
+        source().handle().setCredit(1, null);
+        if (timeoutMs > 0) {
+            pullTimer =
+                    context.socket()
+                            .channel()
+                            .eventLoop()
+                            .schedule(this::drainPull, timeoutMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void drainPull() {
+        long pull = pullCount;
+        source().handle()
+                .setCredit(
+                        1,
+                        () -> {
+                            if (pull == pullCount) {
+                                credit = 0;
+                                dispatchNothing();
+                            }
+                        });
+    }
+
+    private void endPull() {
+        pullCount++;
+        if (pullTimer != null) {
+            pullTimer.cancel(false);
+            pullTimer = null;
+        }
+    }
+
+    private void dispatchNothing() {
+        if (!stopped) {
+            context.socket().write(context.responder().frame().dispatch(info, null, null));
+        }
+    }
+
+    @Override
+    public void onDelivery(ClientConsumer from, long tag, Delivery delivery) {
+        if (stopped) {
+            return;
+        }
+        endPull();
+        credit = Math.max(0, credit - 1);
+        long number = dispatchNumbers.getAsLong();
+        OpenWireMessageId.Key key = keyOf(delivery, 0);
+        if (renamed.remove(key) || messages.contains(key)) {
+            key = keyOf(delivery, number);
+        }
+        OpenWireMessage message =
+                OpenWireDeliveryMapper.toMessage(delivery, info.destination(), key, number);
+        messages.add(message, tag);
+        if (message.replyTo() != null && message.replyTo().isTemporary()) {
+            advisor.announce(message.replyTo());
+        }
+        context.socket()
+                .write(
+                        new OpenWireFrameWriter(
+                                        context.socket().channel().alloc(), message.windowBytes())
+                                .dispatch(info, message, null));
+    }
+
+    /// Identifies a message by its position in the queue, which is the same on every node. Its own
+    /// id may be absent or repeated. Clients keep a bitmap of recent sequences, so the priority in
+    /// the high bits becomes part of the producer.
+    private OpenWireMessageId.Key keyOf(Delivery delivery, long variant) {
+        return new OpenWireMessageId.Key(
+                new OpenWireId(producerName, delivery.sequence() >>> Integer.SIZE, variant),
+                delivery.sequence() & 0xffff_ffffL);
+    }
+
+    /// A client cannot resubscribe a single consumer, but it does recover a connection.
+    @Override
+    public void onEnded(ClientConsumer ended, ClientException reason) {
+        if (!stopped) {
+            stop();
+            context.socket().fail(reason);
+        }
+    }
+
+    void acknowledge(MessageAck ack, OpenWireTransactions transactions) throws ClientException {
+        if (info.browser()) {
+            messages.removeUpTo(ack.last().dispatchNumber());
+        } else if (ack.type() == AckType.DELIVERED && ack.first() == null && ack.count() == 1) {
+            messages.markReplayed(ack.last());
+        } else if (ack.type() == AckType.DELIVERED || ack.type() == AckType.REDELIVERED) {
+            messages.markReceivedUpTo(ack.last().dispatchNumber());
+        } else if (ack.type() == AckType.POISON) {
+            context.socket()
+                    .await(
+                            context.jms().prepareDeadLetters(source().queue()),
+                            _ -> {
+                                settle(ack);
+                                grantCredit();
+                            });
+        } else if (ack.transaction() == OpenWireRequest.NO_TRANSACTION) {
+            settle(ack);
+        } else {
+            settleIn(transactions.join(ack.transaction(), info.id()), ack);
+        }
+        grantCredit();
+    }
+
+    private void settle(MessageAck ack) {
+        List<DispatchedMessages.Entry> matched = messages.match(ack);
+        if (matched.isEmpty()
+                && ack.count() > 1
+                && (ack.type() == AckType.POISON || messages.isCurrent(ack.last()))) {
+            // The client has dropped messages that cannot be identified. Closing requeues them.
+            context.socket().fail(unmatched(ack));
+        }
+        for (DispatchedMessages.Entry entry : matched) {
+            messages.remove(entry);
+            source().settle(entry.tag(), false, settlementOf(ack, entry));
+        }
+    }
+
+    /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have finished with the first delivery.
+    private Settlement settlementOf(MessageAck ack, DispatchedMessages.Entry entry) {
+        if (ack.poisonCause() != null
+                && ack.poisonCause().startsWith(DUPLICATE_CAUSE)
+                && (!entry.redelivered()
+                        || source().queue().settings().deadLetterExchange() == null)) {
+            // It is no duplicate, or rejecting would drop it.
+            renamed.add(entry.key());
+            if (renamed.size() > MAX_RENAMED) {
+                renamed.removeFirst();
+            }
+            return Settlement.RELEASE;
+        }
+        boolean failed = ack.type() == AckType.POISON || ack.type() == AckType.EXPIRED;
+        return failed ? Settlement.REJECT : Settlement.ACK;
+    }
+
+    private void settleIn(OpenWireTransactions.OpenTransaction transaction, MessageAck ack)
+            throws ClientException {
+        List<DispatchedMessages.Entry> matched = messages.match(ack);
+        if (matched.size() != ack.count()) {
+            throw unmatched(ack);
+        }
+        transaction.enlist(messages);
+        for (DispatchedMessages.Entry entry : matched) {
+            if (!transaction
+                    .work()
+                    .settle(source(), entry.tag(), false, settlementOf(ack, entry))) {
+                throw unmatched(ack);
+            }
+            messages.addToTransaction(ack.transaction(), entry);
+        }
+    }
+
+    static ClientException unmatched(MessageAck ack) {
+        return new ClientException(
+                ClientErrors.Kind.UNAVAILABLE,
+                "Unmatched acknowledge: consumer %s does not hold %d messages up to %s"
+                        .formatted(ack.consumer(), ack.count(), ack.last()));
+    }
+
+    void stop() {
+        stopped = true;
+        endPull();
+    }
+
+    /// Returns the unacked messages. Only those that the application has seen count as delivered.
+    CompletableFuture<Void> close(long lastDelivered) {
+        stop();
+        ClientConsumer closing = source();
+        return closing.cancel()
+                .thenCompose(
+                        _ -> {
+                            messages.markReceivedUpTo(lastDelivered);
+                            messages.received()
+                                    .forEach(
+                                            entry ->
+                                                    closing.settle(
+                                                            entry.tag(),
+                                                            false,
+                                                            Settlement.REQUEUE));
+                            closing.settle(0, true, Settlement.RELEASE);
+                            return closing.close();
+                        })
+                .thenCompose(_ -> context.jms().release(subscription(), closing.queue()));
+    }
+}

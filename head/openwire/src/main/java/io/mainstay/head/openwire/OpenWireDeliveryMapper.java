@@ -1,0 +1,119 @@
+package io.mainstay.head.openwire;
+
+import io.mainstay.head.openwire.wire.OpenWireBodies;
+import io.mainstay.head.openwire.wire.OpenWireMessage;
+import io.mainstay.head.openwire.wire.OpenWireMessageId;
+import io.mainstay.head.openwire.wire.OpenWireValues;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.message.BodyType;
+import io.mainstay.messaging.message.DelayHeader;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.MessageHeaders;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// Converts a stored message, of any protocol, to an OpenWire message.
+final class OpenWireDeliveryMapper {
+
+    /// Headers that are fields of a message, or hold no valid JMS property.
+    private static final Set<String> HIDDEN =
+            Set.of(
+                    MessageHeaders.GROUP_ID,
+                    MessageHeaders.GROUP_SEQUENCE,
+                    DelayHeader.NAME,
+                    "x-death");
+
+    private OpenWireDeliveryMapper() {}
+
+    /// @param subscribed the destination of the consumer
+    static OpenWireMessage toMessage(
+            Delivery delivery,
+            JmsDestination subscribed,
+            OpenWireMessageId.Key key,
+            long dispatchNumber) {
+        StoredMessage stored = delivery.message();
+        MessageProperties properties = stored.decodeProperties();
+        FieldTable headers = properties.headers();
+        BodyType type =
+                properties.contentEncoding() == null
+                                || properties.contentEncoding().equalsIgnoreCase("UTF-8")
+                        ? BodyType.of(properties.contentType())
+                        : BodyType.BYTES;
+        byte[] content = OpenWireBodies.toContent(type, stored.body());
+        if (content == null) {
+            type = BodyType.BYTES;
+            content = OpenWireBodies.toContent(type, stored.body());
+        } else if (content.length == 0
+                || (stored.bodyBytes() == 0
+                        && OpenWireSendMapper.NULL_TEXT.equals(
+                                headers.get(MessageHeaders.OPENWIRE)))) {
+            content = null;
+        }
+        JmsDestination sentTo = JmsDestination.ofRoute(stored.exchange(), stored.routingKey());
+        JmsDestination destination =
+                subscribed.isTopic() && sentTo.isTopic() && isUsable(sentTo) ? sentTo : subscribed;
+        JmsDestination original = originalDestination(headers, sentTo);
+        JmsDestination replyTo =
+                JmsDestination.ofReplyTo(Objects.requireNonNullElse(properties.replyTo(), ""));
+        return new OpenWireMessage(
+                type,
+                destination,
+                original.equals(destination) || !isUsable(original) ? null : original,
+                new OpenWireMessageId(MessageHeaders.messageId(properties), key, dispatchNumber),
+                headers.get(MessageHeaders.GROUP_ID) instanceof String group ? group : null,
+                headers.get(MessageHeaders.GROUP_SEQUENCE) instanceof Number number
+                        ? number.intValue()
+                        : 0,
+                MessageHeaders.correlationId(properties),
+                properties.persistent(),
+                MessageHeaders.expirationMs(properties),
+                MessageHeaders.jmsPriority(properties),
+                isUsable(replyTo) ? replyTo : null,
+                MessageHeaders.timestampMs(properties),
+                properties.type(),
+                content,
+                applicationProperties(headers),
+                false,
+                Math.max(delivery.returns(), delivery.redelivered() ? 1 : 0),
+                properties.userId());
+    }
+
+    /// A client fails its whole connection on a name that it cannot parse, which may be an empty
+    /// one, a list, or one with options.
+    private static boolean isUsable(JmsDestination destination) {
+        String name = destination.name();
+        return !name.trim().isEmpty() && name.indexOf('?') < 0 && name.indexOf(',') < 0;
+    }
+
+    private static JmsDestination originalDestination(FieldTable headers, JmsDestination sentTo) {
+        return headers.get("x-death") instanceof List<?> deaths
+                        && !deaths.isEmpty()
+                        && deaths.getFirst() instanceof FieldTable death
+                        && death.get("exchange") instanceof String exchange
+                        && death.get("routing-keys") instanceof List<?> keys
+                        && !keys.isEmpty()
+                ? JmsDestination.ofRoute(exchange, keys.getFirst().toString())
+                : sentTo;
+    }
+
+    private static byte @Nullable [] applicationProperties(FieldTable headers) {
+        Map<String, Object> visible = new LinkedHashMap<>();
+        headers.values()
+                .forEach(
+                        (name, value) -> {
+                            if (!MessageHeaders.isInternal(name) && !HIDDEN.contains(name)) {
+                                visible.put(name, value);
+                            }
+                        });
+        return visible.isEmpty() ? null : OpenWireValues.encodeMap(visible);
+    }
+}

@@ -1,0 +1,187 @@
+package io.mainstay.head.openwire;
+
+import io.mainstay.head.openwire.wire.OpenWireId;
+import io.mainstay.head.openwire.wire.OpenWireRequest;
+import io.mainstay.head.openwire.wire.OpenWireRequest.ProducerInfo;
+import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
+import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.client.ClientErrors;
+import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ClientPublisher;
+import io.mainstay.messaging.client.ClientTransaction;
+import io.mainstay.messaging.jms.JmsDestination;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Publishes the messages of a connection. Confined to the event loop.
+final class OpenWireSendHandler {
+
+    /// Half of a queue's deduplication window, behind which a resent message counts as stored.
+    private static final int MAX_PENDING_RESENDABLE = 2_048;
+
+    private final OpenWireContext context;
+    private final OpenWireResponder responder;
+    private final OpenWireTransactions transactions;
+    private final Set<OpenWireId> producersWithWindow = new HashSet<>();
+
+    private int sendsSinceIdle;
+
+    OpenWireSendHandler(OpenWireContext context, OpenWireTransactions transactions) {
+        this.context = context;
+        this.responder = context.responder();
+        this.transactions = transactions;
+    }
+
+    CompletableFuture<?> addProducer(ProducerInfo info) throws ClientException {
+        JmsDestination destination = info.destination();
+        if (destination != null) {
+            OpenWireRules.checkDestination(destination, false);
+            context.client().permissions().checkExchange(Operation.WRITE, destination.exchange());
+        }
+        if (info.windowBytes() > 0) {
+            OpenWireRules.checkCount(producersWithWindow.size(), "producers with a window");
+            producersWithWindow.add(info.id());
+        }
+        return destination == null || destination.isTemporary()
+                ? CompletableFuture.completedFuture(null)
+                : context.jms().prepare(destination);
+    }
+
+    void removeProducer(OpenWireId id) {
+        producersWithWindow.remove(id);
+    }
+
+    void removeProducersOf(long session) {
+        producersWithWindow.removeIf(id -> id.session() == session);
+    }
+
+    void send(OpenWireRequest request, Send send) {
+        try {
+            JmsDestination destination = send.message().destination();
+            OpenWireRules.checkDestination(destination, false);
+            OpenWireSendMapper mapper = new OpenWireSendMapper(context, send.message());
+            if (context.jms().isReady(destination) && !mapper.isScheduled()) {
+                publish(request, send, mapper);
+                return;
+            }
+            CompletableFuture<?> ready = context.jms().prepare(destination);
+            if (mapper.isScheduled()) {
+                ready = ready.thenCompose(_ -> context.client().topology().enableScheduling());
+            }
+            context.socket()
+                    .await(
+                            ready,
+                            _ -> publish(request, send, mapper),
+                            failure -> complete(request, send, failure));
+        } catch (ClientException failure) {
+            complete(request, send, failure);
+        }
+    }
+
+    private void publish(OpenWireRequest request, Send send, OpenWireSendMapper mapper) {
+        try {
+            if (send.transaction() != OpenWireRequest.NO_TRANSACTION) {
+                addTo(
+                        transactions
+                                .join(send.transaction(), send.message().id().key().producer())
+                                .work(),
+                        mapper,
+                        false);
+                complete(request, send, null);
+            } else if (mapper.repeats() > 0) {
+                publishRepeated(request, send, mapper);
+            } else {
+                publishOnce(request, send, mapper);
+            }
+        } catch (ClientException failure) {
+            complete(request, send, failure);
+        }
+    }
+
+    private static void addTo(
+            ClientTransaction transaction, OpenWireSendMapper mapper, boolean mayBeResent)
+            throws ClientException {
+        if (!mapper.isScheduled()) {
+            transaction.publish(mapper.compose(0, mayBeResent));
+            return;
+        }
+        for (int copy = 0; copy <= mapper.repeats(); copy++) {
+            transaction.schedule(mapper.compose(copy, mayBeResent));
+        }
+    }
+
+    /// A transaction stores all copies or none, and limits their size.
+    private void publishRepeated(OpenWireRequest request, Send send, OpenWireSendMapper mapper)
+            throws ClientException {
+        ClientTransaction copies = context.client().begin();
+        try {
+            addTo(copies, mapper, responder.isFaultTolerant());
+        } catch (ClientException failure) {
+            copies.rollback();
+            throw failure;
+        }
+        context.socket()
+                .await(
+                        copies.commit(),
+                        _ -> complete(request, send, null),
+                        failure -> complete(request, send, failure));
+    }
+
+    private void publishOnce(OpenWireRequest request, Send send, OpenWireSendMapper mapper)
+            throws ClientException {
+        ClientPublisher publisher = context.client().publisher();
+        ComposedMessage message = mapper.compose(0, responder.isFaultTolerant());
+        Consumer<ClientPublisher.Result> done =
+                result -> complete(request, send, failureOf(result, send.message().destination()));
+        if (mapper.isScheduled()) {
+            publisher.schedule(message, done);
+        } else {
+            publisher.publish(message, done);
+        }
+        sendsSinceIdle = publisher.pendingCount() <= 1 ? 1 : sendsSinceIdle + 1;
+        if (responder.isFaultTolerant() && sendsSinceIdle >= MAX_PENDING_RESENDABLE) {
+            context.socket().await(publisher.whenIdle(), _ -> {});
+        }
+    }
+
+    private static @Nullable ClientException failureOf(
+            ClientPublisher.Result result, JmsDestination destination) {
+        return switch (result) {
+            case CONFIRMED -> null;
+            case UNROUTABLE ->
+                    destination.isTopic()
+                            ? null
+                            : new ClientException(
+                                    ClientErrors.Kind.NOT_FOUND,
+                                    "Queue '%s' has been deleted".formatted(destination.name()));
+            case REJECTED ->
+                    new ClientException(
+                            ClientErrors.Kind.LIMIT_REACHED,
+                            "A queue of destination '%s' is full".formatted(destination.name()));
+            case FAILED ->
+                    new ClientException(
+                            ClientErrors.Kind.UNKNOWN,
+                            "The message to '%s' may or may not have been stored"
+                                    .formatted(destination.name()));
+        };
+    }
+
+    private void complete(OpenWireRequest request, Send send, @Nullable ClientException failure) {
+        if (failure == null) {
+            responder.succeed(request);
+        } else {
+            transactions.reject(request, send.transaction(), failure);
+        }
+        OpenWireId producer = send.message().id().key().producer();
+        if (!request.needsResponse() && producersWithWindow.contains(producer)) {
+            context.socket()
+                    .write(responder.frame().producerAck(producer, send.message().windowBytes()));
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.mainstay.it.jms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.ExamplePaths;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Runs Spring's starter, an old client and the program of "From ActiveMQ" in their own JVMs.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class JmsProgramsTest extends JmsTestBase {
+
+    private static final String CURRENT_CLIENT =
+            JavaProcess.classpathOf(ExamplePaths.activeMqSpring());
+    private static final String OLD_CLIENT =
+            ExamplePaths.activeMqSpring().resolve("old-client") + "/*";
+
+    @AutoClose private static NodeProcess node;
+    @TempDir private Path directory;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        node = NodeProcess.start(home);
+    }
+
+    private static String url() {
+        return "tcp://127.0.0.1:" + node.port("openwire");
+    }
+
+    @Override
+    protected ConnectionFactory factory() {
+        return new ActiveMQConnectionFactory(url());
+    }
+
+    private List<String> run(String classpath, String... arguments) throws Exception {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                JavaProcess.sameJava().toString(),
+                                NodeProcess.C1_ONLY_FLAG,
+                                "-cp",
+                                classpath));
+        command.addAll(List.of(arguments));
+        Path log = directory.resolve("output.log");
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        try {
+            assertThat(process.waitFor(1, TimeUnit.MINUTES) && process.exitValue() == 0)
+                    .as(Files.readString(log))
+                    .isTrue();
+            return Files.readAllLines(log);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void springStarterNeedsOnlyTheBrokerUrl() throws Exception {
+        assertThat(
+                        run(
+                                CURRENT_CLIENT,
+                                "io.mainstay.peer.jms.SpringOnActiveMq",
+                                "--spring.activemq.broker-url=" + url()))
+                .contains("=> tea at attempt 2", "=> tea costs 3", "=> poison");
+    }
+
+    @Test
+    void oldClientSpeaksVersion10() throws Exception {
+        Path source = Path.of(getClass().getResource("/jms/OldClient.java").toURI());
+        assertThat(run(OLD_CLIENT, source.toString(), "failover:" + url()))
+                .contains(
+                        "=> text 2",
+                        "=> redelivered true",
+                        "=> javax.jms.InvalidDestinationException");
+    }
+
+    @Test
+    void guideMovesAQueueAndADurableSubscription() throws Exception {
+        String program =
+                System.getProperty("mainstay.root") + "/examples/from-activemq/MoveMessages.java";
+        Session target = session();
+        Queue queue = target.createQueue(name);
+        Topic topic = target.createTopic(name);
+        MessageConsumer bystander = target.createConsumer(topic);
+        Message original = target.createTextMessage("first");
+        try (var activeMq = new EmbeddedActiveMq(directory)) {
+            try (Connection old =
+                    connect(new ActiveMQConnectionFactory(activeMq.url()), "shop.1")) {
+                Session source = session(old, Session.SESSION_TRANSACTED);
+                source.createDurableSubscriber(topic, "audit", "text <> 'b'", false).close();
+                source.createProducer(queue).send(original, DeliveryMode.PERSISTENT, 4, 3_600_000);
+                send(source, queue, numbers(200));
+                send(source, topic, "a", "b", "c");
+                source.commit();
+            }
+            assertThat(run(OLD_CLIENT, program, activeMq.url(), url(), "queue", name))
+                    .contains("Moved 201 messages");
+            assertThat(
+                            run(
+                                    CURRENT_CLIENT,
+                                    program,
+                                    activeMq.url(),
+                                    url(),
+                                    "subscription",
+                                    "shop.1",
+                                    "audit",
+                                    name,
+                                    "text <> 'b'"))
+                    .contains("Moved 2 messages");
+            try (Connection old = connect(new ActiveMQConnectionFactory(activeMq.url()), null)) {
+                assertThat(browse(session(old).createBrowser(queue))).isEmpty();
+            }
+        }
+        MessageConsumer consumer = target.createConsumer(queue);
+        Message moved = expect(consumer, "first");
+        assertThat(moved.getJMSMessageID()).isEqualTo(original.getJMSMessageID());
+        assertThat(moved.getJMSExpiration()).isEqualTo(original.getJMSExpiration());
+        expect(consumer, numbers(200));
+        send(target, topic, "b", "d");
+        expect(bystander, "b");
+        MessageConsumer subscriber =
+                session(connect(factory(), "shop.1"))
+                        .createDurableSubscriber(topic, "audit", "text <> 'b'", false);
+        assertThat(expect(subscriber, "a").getJMSDestination()).isEqualTo(topic);
+        expect(subscriber, "c", "d");
+    }
+}

@@ -1,0 +1,326 @@
+package io.mainstay.it.jms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.jms.admin.RMQConnectionFactory;
+
+import io.mainstay.platform.sim.Fuzzer;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+
+import jakarta.jms.BytesMessage;
+import jakarta.jms.InvalidSelectorException;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import jakarta.jms.TransactionRolledBackException;
+
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.command.ActiveMQMapMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTextMessage;
+import org.apache.activemq.command.ConnectionId;
+import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.ExceptionResponse;
+import org.apache.activemq.command.LocalTransactionId;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.MessagePull;
+import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.command.SessionId;
+import org.apache.activemq.command.TransactionInfo;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import javax.transaction.xa.XAResource;
+
+/// Runs ActiveMQ's client, single commands and rabbitmq-jms against a node in another process.
+class OpenWireTest extends ActiveMqClientCases {
+
+    private static final int MESSAGE_MAX_BYTES = 1 << 20;
+
+    @AutoClose private static NodeProcess node;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        node = NodeProcess.start(home, "amqp.message-max-bytes=" + MESSAGE_MAX_BYTES);
+    }
+
+    @AfterAll
+    static void checkLog() {
+        assertThat(node.process().log()).doesNotContain("ERROR");
+    }
+
+    @Override
+    String url() {
+        return "tcp://127.0.0.1:" + node.port("openwire");
+    }
+
+    private static com.rabbitmq.client.Connection amqp() throws Exception {
+        var factory = new com.rabbitmq.client.ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.port("amqp"));
+        return factory.newConnection();
+    }
+
+    @Test
+    void amqpClientAnswersAJmsRequest() throws Exception {
+        Session session = session();
+        Queue replies = session.createTemporaryQueue();
+        Message request = session.createTextMessage("😀");
+        request.setJMSReplyTo(replies);
+        request.setIntProperty("n", 1);
+        session.createProducer(session.createQueue(name)).send(request);
+        try (var connection = amqp()) {
+            var channel = connection.createChannel();
+            var got = channel.basicGet(name, true);
+            assertThat(got.getBody()).asString(StandardCharsets.UTF_8).isEqualTo("😀");
+            assertThat(got.getProps().getHeaders()).containsEntry("n", 1);
+            var json =
+                    new AMQP.BasicProperties.Builder()
+                            .contentType("application/json")
+                            .correlationId(got.getProps().getMessageId())
+                            .replyTo("a?b=%")
+                            .headers(Map.of("n", 2L))
+                            .build();
+            channel.basicPublish("", got.getProps().getReplyTo(), json, got.getBody());
+            channel.basicPublish("", got.getProps().getReplyTo(), json, new byte[] {-1});
+        }
+        MessageConsumer consumer = session.createConsumer(replies, "n = 2");
+        assertThat(expect(consumer, "😀").getJMSCorrelationID())
+                .isEqualTo(request.getJMSMessageID());
+        assertThat(((BytesMessage) receive(consumer)).readByte()).isEqualTo((byte) -1);
+    }
+
+    @Test
+    void rabbitMqJmsUsesQueuesAndDurableSubscriptions() throws Exception {
+        var factory = new RMQConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.port("amqp"));
+        Session session = session(connect(factory, name), Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue(name);
+        Topic topic = session.createTopic(name);
+        MessageConsumer subscriber = session.createDurableSubscriber(topic, name + ".s");
+        send(session, queue, "a");
+        send(session, topic, "b");
+        session.commit();
+        MessageConsumer consumer = session.createConsumer(queue);
+        expect(consumer, "a");
+        session.rollback();
+        assertThat(expect(consumer, "a").getJMSRedelivered()).isTrue();
+        expect(subscriber, "b");
+    }
+
+    @Test
+    void unsupportedFeaturesAreRejectedByName() throws Exception {
+        Session session = session();
+        Queue queue = session.createQueue(name);
+        assertThatThrownBy(() -> send(session, session.createQueue("a,b"), "a"))
+                .hasMessageContaining("Composite");
+        assertThatThrownBy(() -> session.createConsumer(session.createQueue("a.>")))
+                .hasMessageContaining("wildcard");
+        assertThatThrownBy(
+                        () ->
+                                session.createConsumer(
+                                        session.createTopic("ActiveMQ.Advisory.Queue")))
+                .hasMessageContaining("Advisory");
+        assertThatThrownBy(() -> session.createConsumer(queue, "XPATH '/a'"))
+                .isInstanceOf(InvalidSelectorException.class);
+        Message cron = session.createMessage();
+        cron.setStringProperty("AMQ_SCHEDULED_CRON", "0 * * * *");
+        assertThatThrownBy(() -> session.createProducer(queue).send(cron))
+                .hasMessageContaining("AMQ_SCHEDULED_CRON");
+        try (var xa = new ActiveMQXAConnectionFactory(url()).createXAConnection()) {
+            assertThatThrownBy(
+                            () ->
+                                    xa.createXASession()
+                                            .getXAResource()
+                                            .recover(XAResource.TMSTARTRSCAN))
+                    .hasMessageContaining("XA");
+        }
+    }
+
+    @Test
+    void oversizedMessageRollsBackItsTransaction() throws Exception {
+        for (boolean compressed : new boolean[] {false, true}) {
+            Session session = session("useCompression=" + compressed, Session.SESSION_TRANSACTED);
+            Queue queue = session.createQueue(name + compressed);
+            send(session, queue, "rolled back");
+            session.createProducer(queue)
+                    .send(session.createTextMessage("a".repeat(2 * MESSAGE_MAX_BYTES)));
+            assertThatThrownBy(session::commit)
+                    .isInstanceOf(TransactionRolledBackException.class)
+                    .hasMessageContaining("amqp.message-max-bytes");
+            send(session, queue, "next");
+            session.commit();
+            expect(session.createConsumer(queue), "next");
+        }
+    }
+
+    @Test
+    void fullQueueRejectsASend() throws Exception {
+        try (var connection = amqp()) {
+            connection
+                    .createChannel()
+                    .queueDeclare(
+                            name,
+                            true,
+                            false,
+                            false,
+                            Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        }
+        Session session = session();
+        assertThatThrownBy(() -> send(session, session.createQueue(name), numbers(3)))
+                .isInstanceOf(ResourceAllocationException.class);
+    }
+
+    @Test
+    void connectionIsListedAndCounted() throws Exception {
+        connect(factory(), name);
+        String http = "http://127.0.0.1:" + node.port("http");
+        assertThat(TestHttp.get(http + "/api/v1/connections").body()).contains(name, "OpenWire 12");
+        assertThat(TestHttp.get(http + "/metrics").body()).contains("protocol=\"openwire\"");
+    }
+
+    private RawOpenWireClient reconnect(String clientId) throws IOException {
+        var client = new RawOpenWireClient(node.port("openwire"));
+        client.write(RawOpenWireClient.login(name, clientId));
+        return client;
+    }
+
+    private SessionId sessionId(int session) {
+        return new SessionId(new ConnectionId(name), session);
+    }
+
+    private ActiveMQTextMessage message(int session, int sequence) throws JMSException {
+        var message = new ActiveMQTextMessage();
+        message.setMessageId(new MessageId(new ProducerId(sessionId(session), 1), sequence));
+        message.setDestination(new ActiveMQQueue(name));
+        message.setPersistent(true);
+        message.setText(session + ":" + sequence);
+        return message;
+    }
+
+    private ConsumerInfo consumer(String queue) {
+        var info = new ConsumerInfo(new ConsumerId(sessionId(1), 1));
+        info.setDestination(new ActiveMQQueue(queue));
+        info.setPrefetchSize(10);
+        return info;
+    }
+
+    private TransactionInfo transaction(int number, byte type) {
+        return new TransactionInfo(
+                null, new LocalTransactionId(new ConnectionId(name), number), type);
+    }
+
+    @Test
+    void reconnectTakesOverTheClientIdAndStoresAResentMessageOnce() throws Exception {
+        try (var first = reconnect(name)) {
+            assertThat(first.call(message(1, 1))).isNull();
+            try (var second = reconnect(name)) {
+                assertThat(second.call(message(1, 1))).isNull();
+                assertThat(second.call(message(1, 2))).isNull();
+            }
+            first.readUntilClosed();
+        }
+        expect(session().createConsumer(new ActiveMQQueue(name)), "1:1", "1:2");
+    }
+
+    @Test
+    void replayedTransactionCommitsOnlyIfItCannotLackAcks() throws Exception {
+        try (var client = reconnect(null)) {
+            client.call(consumer(name + ".in"));
+            for (int session = 1; session <= 2; session++) {
+                TransactionInfo begin = transaction(session, TransactionInfo.BEGIN);
+                var message = message(session, 1);
+                message.setTransactionId(begin.getTransactionId());
+                client.write(RawOpenWireClient.encode(begin, message));
+            }
+            assertThat(client.call(transaction(1, TransactionInfo.COMMIT_ONE_PHASE)))
+                    .isInstanceOf(TransactionRolledBackException.class);
+            assertThat(client.call(transaction(2, TransactionInfo.COMMIT_ONE_PHASE))).isNull();
+        }
+        expect(session().createConsumer(new ActiveMQQueue(name)), "2:1");
+    }
+
+    @Test
+    void largeFramesAndExceptionsCloseTheSocket() throws Exception {
+        try (var anonymous = new RawOpenWireClient(node.port("openwire"));
+                var known = reconnect(null)) {
+            anonymous.write(new byte[] {0, 1, 0, 0});
+            assertThat(anonymous.readUntilClosed()).isEmpty();
+            known.write(RawOpenWireClient.encode(new ExceptionResponse(new IOException("a"))));
+            assertThat(known.readUntilClosed()).contains("type 31");
+        }
+    }
+
+    @Test
+    void mutatedConversationsCauseNoInternalError() throws Exception {
+        TransactionInfo begin = transaction(1, TransactionInfo.BEGIN);
+        var map = new ActiveMQMapMessage();
+        map.setMessageId(message(1, 2).getMessageId());
+        map.setDestination(new ActiveMQQueue(name));
+        map.setTransactionId(begin.getTransactionId());
+        map.setObject("a", List.of("é", Map.of("b", 1L)));
+        map.setIntProperty("AMQ_SCHEDULED_DELAY", 1);
+        var compressed = message(1, 1);
+        compressed.compress();
+        ConsumerInfo consumer = consumer(name);
+        consumer.setSelector("a IS NULL");
+        var ack = new MessageAck(map, MessageAck.POISON_ACK_TYPE, 1);
+        ack.setConsumerId(consumer.getConsumerId());
+        ack.setPoisonCause(new IOException("a"));
+        var pull = new MessagePull();
+        pull.configure(consumer);
+        byte[] login = RawOpenWireClient.login(name, null);
+        byte[] commands =
+                RawOpenWireClient.encode(
+                        compressed,
+                        consumer,
+                        begin,
+                        map,
+                        ack,
+                        pull,
+                        transaction(1, TransactionInfo.COMMIT_ONE_PHASE),
+                        consumer.createRemoveCommand());
+        int inputs = 25;
+        Fuzzer.of(login).run(inputs, input -> converse(input, commands));
+        Fuzzer.of(commands).run(inputs, input -> converse(login, input));
+        checkLog();
+        try (var client = reconnect(null)) {
+            assertThat(client.call(message(1, 3))).isNull();
+        }
+    }
+
+    private static void converse(byte[] login, byte[] commands) throws IOException {
+        try (var client = new RawOpenWireClient(node.port("openwire"))) {
+            client.write(
+                    ByteBuffer.allocate(login.length + commands.length)
+                            .put(login)
+                            .put(commands)
+                            .array());
+            client.endOutput();
+            client.readUntilClosed();
+        } catch (SocketException reset) {
+            // The node may close before it has read everything.
+        }
+    }
+}
