@@ -75,7 +75,7 @@ abstract class ActiveMqClientCases extends JmsCases {
 
     @Test
     void individualAckLeavesEarlierMessages() throws Exception {
-        Connection connection = connect(factory(), null);
+        Connection connection = connect(factory("sendAcksAsync=false"), null);
         Session session = session(connection, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
         Queue queue = session.createQueue(name);
         send(session, queue, "a", "b", "c");

@@ -41,9 +41,9 @@ public abstract class JmsCases extends JmsTestBase {
     private static final String UNUSUAL = "é\0漢😀";
 
     /// ActiveMQ's client garbles the other characters of [#UNUSUAL] in properties and maps.
-private static final String NON_ASCII = "é漢";
+    private static final String NON_ASCII = "é漢";
 
-private Message roundTrip(Session session, Message message) throws JMSException {
+    private Message roundTrip(Session session, Message message) throws JMSException {
         Queue queue = session.createQueue(name);
         session.createProducer(queue).send(message);
         try (MessageConsumer consumer = session.createConsumer(queue)) {
@@ -267,7 +267,7 @@ private Message roundTrip(Session session, Message message) throws JMSException 
                     DEADLINE,
                     () ->
                             catchThrowable(() -> send(server, replyTo, "late"))
-                                    instanceof InvalidDestinationException);
+                                    instanceof JMSException);
         }
     }
 

@@ -196,7 +196,8 @@ class OpenWireTest extends ActiveMqClientCases {
     void connectionIsListedAndCounted() throws Exception {
         connect(factory(), name);
         String http = "http://127.0.0.1:" + node.port("http");
-        assertThat(TestHttp.get(http + "/api/v1/messaging/connections").body()).contains(name, "OpenWire 12");
+        assertThat(TestHttp.get(http + "/api/v1/messaging/connections").body())
+                .contains(name, "OpenWire 12");
         assertThat(TestHttp.get(http + "/metrics").body()).contains("protocol=\"openwire\"");
     }
 

@@ -4,6 +4,7 @@ import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.head.messaging.MessagingSocket;
 import io.mainstay.head.openwire.wire.OpenWireFrameDecoder;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
+import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionControl;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.KeepAlive;
 import io.mainstay.head.openwire.wire.OpenWireRequest.RemoveConnection;
@@ -78,6 +79,7 @@ final class OpenWireConnection extends MessagingSocket {
                     sendHeartbeat();
                 }
             }
+            case ConnectionControl _ -> responder.succeed(request);
             case Shutdown _ -> close();
             case RemoveConnection(long lastDelivered) -> {
                 CompletableFuture<?> closed = router().close(lastDelivered);

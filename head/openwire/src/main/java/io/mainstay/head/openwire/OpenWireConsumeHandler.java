@@ -2,6 +2,7 @@ package io.mainstay.head.openwire;
 
 import io.mainstay.head.openwire.wire.OpenWireId;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
+import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
 import io.mainstay.messaging.client.ClientException;
@@ -87,6 +88,10 @@ final class OpenWireConsumeHandler {
     void acknowledge(OpenWireRequest request, MessageAck ack) {
         OpenWireConsumer consumer = consumers.get(ack.consumer());
         try {
+            if (consumer != null && !consumer.info().browser() && awaitsDurability(request, ack)) {
+                context.responder().respondAfter(request, consumer.acknowledgeDurably(ack));
+                return;
+            }
             if (consumer != null) {
                 consumer.acknowledge(ack, transactions);
             } else if (ack.transaction() != OpenWireRequest.NO_TRANSACTION) {
@@ -96,6 +101,12 @@ final class OpenWireConsumeHandler {
         } catch (ClientException failure) {
             transactions.reject(request, ack.transaction(), failure);
         }
+    }
+
+    private static boolean awaitsDurability(OpenWireRequest request, MessageAck ack) {
+        return request.needsResponse()
+                && ack.transaction() == OpenWireRequest.NO_TRANSACTION
+                && (ack.type() == AckType.STANDARD || ack.type() == AckType.INDIVIDUAL);
     }
 
     CompletableFuture<Void> remove(Predicate<OpenWireId> selected, long lastDelivered) {

@@ -17,6 +17,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ClientTransaction;
 import io.mainstay.messaging.jms.JmsSubscription;
 
 import org.jspecify.annotations.Nullable;
@@ -267,7 +268,27 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         grantCredit();
     }
 
+    /// Applies an ack outside a transaction, and completes when it is durable.
+    CompletableFuture<Void> acknowledgeDurably(MessageAck ack) throws ClientException {
+        ClientTransaction transaction = context.client().begin();
+        try {
+            for (DispatchedMessages.Entry entry : take(ack)) {
+                transaction.settle(source(), entry.tag(), false, Settlement.ACK);
+            }
+        } catch (ClientException limit) {
+            transaction.rollback();
+            context.socket().fail(limit);
+            throw limit;
+        }
+        grantCredit();
+        return transaction.commit();
+    }
+
     private void settle(MessageAck ack) {
+        take(ack).forEach(entry -> source().settle(entry.tag(), false, settlementOf(ack, entry)));
+    }
+
+    private List<DispatchedMessages.Entry> take(MessageAck ack) {
         List<DispatchedMessages.Entry> matched = messages.match(ack);
         if (matched.isEmpty()
                 && ack.count() > 1
@@ -275,10 +296,8 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             // The client has dropped messages that cannot be identified. Closing requeues them.
             context.socket().fail(unmatched(ack));
         }
-        for (DispatchedMessages.Entry entry : matched) {
-            messages.remove(entry);
-            source().settle(entry.tag(), false, settlementOf(ack, entry));
-        }
+        matched.forEach(messages::remove);
+        return matched;
     }
 
     /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have finished with the first delivery.

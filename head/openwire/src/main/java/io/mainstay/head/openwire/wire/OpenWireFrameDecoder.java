@@ -1,5 +1,6 @@
 package io.mainstay.head.openwire.wire;
 
+import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -13,17 +14,15 @@ import java.util.List;
 /// socket instead would make a `failover:` client resend it forever.
 public final class OpenWireFrameDecoder extends ByteToMessageDecoder {
 
-    /// The limit of the first two frames, which negotiate the format and log in. A client that
+    /// The limit of the frames up to the one with the credentials. A client that
     /// reconnects sends further ones without waiting; the server's login guard bounds those.
     private static final int MAX_LOGIN_FRAME_BYTES = 16 << 10;
-
-    private static final int LOGIN_FRAMES = 2;
 
     /// The room for the fields and properties of a message.
     private static final int OVERHEAD_BYTES = 256 << 10;
 
     private final int messageMaxBytes;
-    private long frameCount;
+    private boolean hasSeenLogin;
     private long bytesToSkip;
 
     public OpenWireFrameDecoder(int messageMaxBytes) {
@@ -59,7 +58,7 @@ public final class OpenWireFrameDecoder extends ByteToMessageDecoder {
 
     private void decodeFrame(ByteBuf in, List<Object> out) {
         long size = in.getUnsignedInt(in.readerIndex());
-        if (frameCount < LOGIN_FRAMES && size > MAX_LOGIN_FRAME_BYTES) {
+        if (!hasSeenLogin && size > MAX_LOGIN_FRAME_BYTES) {
             throw new IllegalArgumentException(
                     "%d bytes before the login, allowed: %d"
                             .formatted(size, MAX_LOGIN_FRAME_BYTES));
@@ -69,14 +68,16 @@ public final class OpenWireFrameDecoder extends ByteToMessageDecoder {
         if (in.readableBytes() - Integer.BYTES < needed) {
             return;
         }
-        frameCount++;
+
         bytesToSkip = size - needed;
         var parser = new OpenWireRequestParser(in.skipBytes(Integer.BYTES).readSlice(needed));
-        out.add(
+        OpenWireRequest request =
                 oversized
                         ? parser.parseOversized(
                                 "Frame of %d bytes exceeds amqp.message-max-bytes (%d)"
                                         .formatted(size, messageMaxBytes))
-                        : parser.parse());
+                        : parser.parse();
+        hasSeenLogin |= request.command() instanceof ConnectionInfo;
+        out.add(request);
     }
 }

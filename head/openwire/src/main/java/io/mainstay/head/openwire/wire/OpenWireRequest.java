@@ -108,6 +108,9 @@ public record OpenWireRequest(int id, boolean needsResponse, Command command) {
 
     public record RemoveProducer(OpenWireId id) implements Command {}
 
+    /// Sent before a reconnect's [ConnectionInfo], which says the same.
+    public record ConnectionControl() implements Command {}
+
     public record KeepAlive() implements Command {}
 
     public record Shutdown() implements Command {}

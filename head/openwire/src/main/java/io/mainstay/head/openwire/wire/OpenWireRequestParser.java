@@ -6,6 +6,7 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Begin;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Command;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Commit;
+import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionControl;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerControl;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
@@ -79,6 +80,7 @@ final class OpenWireRequestParser {
             case OpenWireTypes.DESTINATION_INFO -> destinationInfo();
             case OpenWireTypes.REMOVE_SUBSCRIPTION_INFO -> removeSubscription();
             case OpenWireTypes.KEEP_ALIVE_INFO -> new KeepAlive();
+            case OpenWireTypes.CONNECTION_CONTROL -> new ConnectionControl();
             case OpenWireTypes.SHUTDOWN_INFO -> new Shutdown();
             case OpenWireTypes.REMOVE_INFO -> removeInfo();
             case OpenWireTypes.CONSUMER_CONTROL -> consumerControl();

@@ -17,6 +17,7 @@ final class OpenWireTypes {
     static final int REMOVE_INFO = 12;
     static final int CONNECTION_ERROR = 16;
     static final int CONSUMER_CONTROL = 17;
+    static final int CONNECTION_CONTROL = 18;
     static final int PRODUCER_ACK = 19;
     static final int MESSAGE_PULL = 20;
     static final int MESSAGE_DISPATCH = 21;
