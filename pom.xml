@@ -526,6 +526,7 @@
         <module>it/fixtures/kafka-zookeeper</module>
         <module>it/fixtures/rocketmq-peer</module>
         <module>it/fixtures/redis-frameworks</module>
+        <module>it/fixtures/spring-stomp</module>
         <module>it/fixtures/seata-older</module>
         <module>it/fixtures/activemq-spring</module>
         <module>it/fixtures/rocketmq-spring</module>

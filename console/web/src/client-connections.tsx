@@ -1,5 +1,5 @@
 import { api, type ClientConnection } from "./api";
-import { AmqpConnections, Connection } from "./connections";
+import { MessagingConnections, Connection } from "./connections";
 import { ago, count, figure, pluralize } from "./format";
 import { link, linkWithParams, useHashLocation } from "./hash-router";
 import { Pager, SortableHeading, useListControls } from "./paging";
@@ -10,9 +10,9 @@ import { Text } from "./text";
 
 const POLL_INTERVAL_MS = 2_000;
 
-/** @param id that of an AMQP connection, `amqp` for all of them, or empty for the connections of all protocols */
+/** @param id that of a messaging connection, `amqp` for all of them, or empty for the connections of all protocols */
 export function Connections({ id }: { id: string }) {
-  return id === "" ? <AllConnections /> : id === "amqp" ? <AmqpConnections /> : <Connection key={id} id={id} />;
+  return id === "" ? <AllConnections /> : id === "amqp" ? <MessagingConnections /> : <Connection key={id} id={id} />;
 }
 
 function AllConnections() {
@@ -25,7 +25,7 @@ function AllConnections() {
         <h1>Connections</h1>
         {page !== null && (
           <p>
-            {pluralize(page.found, "connection")} · <a href={link("connections", "amqp")}>AMQP states and channels</a>
+            {pluralize(page.found, "connection")} · <a href={link("connections", "amqp")}>Messaging states and channels</a>
           </p>
         )}
         <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />

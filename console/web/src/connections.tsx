@@ -12,8 +12,8 @@ import { FieldTable, Text } from "./text";
 const POLL_INTERVAL_MS = 1_000;
 const KINDS: Record<string, string> = { running: "ok", blocked: "warn" };
 
-/** Lists the AMQP connections of all nodes. */
-export function AmqpConnections() {
+/** Lists the AMQP, OpenWire, STOMP and MQTT connections of all nodes. */
+export function MessagingConnections() {
   const list = useListControls("connectedAtMs");
   const { value: page, problem } = usePolled("connections " + JSON.stringify(list.part), () => api.connections(list.part), 0, POLL_INTERVAL_MS);
   return (
@@ -22,14 +22,14 @@ export function AmqpConnections() {
         All connections
       </a>
       <div class="title">
-        <h1>AMQP connections</h1>
+        <h1>Messaging connections</h1>
         {page !== null && <p>{pluralize(page.total, "connection")}</p>}
         <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
       </div>
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (
-        <p class="panel notice">No AMQP client is connected.</p>
+        <p class="panel notice">No messaging client is connected.</p>
       ) : page.found === 0 ? (
         <p class="panel notice">No client, user or address matches the search.</p>
       ) : (
@@ -41,6 +41,7 @@ export function AmqpConnections() {
                   <SortableHeading list={list} by="name">Client</SortableHeading>
                   <SortableHeading list={list} by="user">User</SortableHeading>
                   <th scope="col">Virtual host</th>
+                  <th scope="col">Protocol</th>
                   <th scope="col">State</th>
                   <SortableHeading list={list} by="channels" number>Channels</SortableHeading>
                   <th scope="col" class="number">From client</th>
@@ -84,6 +85,7 @@ function Row({ connection }: { connection: ConnectionInfo }) {
       <td>
         <Text value={connection.vhost} />
       </td>
+      <td>{connection.protocol}</td>
       <td>
         <State state={connection.state} />
       </td>

@@ -163,6 +163,16 @@ public final class ExamplePaths {
         return Path.of(System.getProperty("mainstay.root", ".."), "it/fixtures/bullmq");
     }
 
+    /// An application on Spring's broker relay; built for long tests only.
+    public static Path springStomp() {
+        return target("it/fixtures/spring-stomp");
+    }
+
+    /// The source directory. The test installs the dependencies.
+    public static Path stompJs() {
+        return Path.of(System.getProperty("mainstay.root", ".."), "it/fixtures/stompjs");
+    }
+
     static Path eurekaPeer() {
         return target("it/fixtures/eureka-peer");
     }

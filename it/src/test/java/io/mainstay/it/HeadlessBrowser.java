@@ -117,7 +117,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                         selector);
     }
 
-    Object script(String script, Object... arguments) {
+    public Object script(String script, Object... arguments) {
         return driver.executeScript(script, arguments);
     }
 

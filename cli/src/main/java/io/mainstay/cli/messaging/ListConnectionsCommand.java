@@ -40,7 +40,14 @@ final class ListConnectionsCommand extends AdminCommand {
     private static TextTable table(@Nullable Object response) {
         TextTable table =
                 new TextTable(
-                        "id", "client", "address", "user", "virtual host", "state", "channels");
+                        "id",
+                        "client",
+                        "address",
+                        "user",
+                        "virtual host",
+                        "state",
+                        "channels",
+                        "protocol");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "id"),
@@ -49,7 +56,8 @@ final class ListConnectionsCommand extends AdminCommand {
                     CliJson.member(item, "user"),
                     CliJson.member(item, "vhost"),
                     CliJson.member(item, "state"),
-                    CliJson.member(item, "channels"));
+                    CliJson.member(item, "channels"),
+                    CliJson.member(item, "protocol"));
         }
         return table;
     }

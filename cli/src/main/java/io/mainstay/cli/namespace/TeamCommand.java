@@ -87,7 +87,8 @@ abstract class TeamCommand extends AdminCommand {
             case "kafka" -> address + " with SASL PLAIN, user " + user + " and PASSWORD";
             case "zookeeper" ->
                     address + " with addAuthInfo(\"digest\", \"" + user + ":PASSWORD\")";
-            case "nacos" -> address + " with username " + user + " and PASSWORD";
+            case "nacos", "openwire", "stomp", "mqtt" ->
+                    address + " with username " + user + " and PASSWORD";
             case "seata" -> address + " with seata.access-key=TOKEN and any seata.secret-key";
             default -> null;
         };

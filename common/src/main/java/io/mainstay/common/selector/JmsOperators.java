@@ -73,4 +73,24 @@ final class JmsOperators {
                 || number instanceof Short
                 || number instanceof Byte;
     }
+
+    /// Converts a string operand to the type of the other one, and for arithmetic to a number.
+    static Operator convertingStrings(Operator operator, boolean isArithmetic) {
+        return (left, right) ->
+                operator.apply(
+                        convert(left, isArithmetic ? 0 : right),
+                        convert(right, isArithmetic ? 0 : left));
+    }
+
+    private static @Nullable Object convert(@Nullable Object value, @Nullable Object other) {
+        if (!(value instanceof String text)) {
+            return value;
+        }
+        if (other instanceof Boolean) {
+            return Boolean.valueOf(text);
+        }
+        return other instanceof Number && SelectorLexer.parseNumber(text) instanceof Number number
+                ? number
+                : text;
+    }
 }

@@ -12,6 +12,9 @@ public final class Selector {
     public static final int MAX_PREDICATES = 256;
     public static final int MAX_DEPTH = 32;
 
+    /// ActiveMQ's prefix for a JMS selector that converts a string when it meets a number or a boolean.
+    public static final String CONVERT_STRINGS = "convert_string_expressions:";
+
     private final SelectorExpression condition;
     private final int predicates;
 

@@ -35,13 +35,18 @@ import java.util.function.Supplier;
 /// arithmetic (`+ - * / %`) wherever a predicate has a value.
 final class SelectorParser {
     private final boolean isJms;
+    private final boolean convertsStrings;
     private final SelectorLexer lexer;
     private int depth;
     private int predicates;
 
     SelectorParser(String text, boolean isJms) {
         this.isJms = isJms;
-        this.lexer = new SelectorLexer(text, isJms);
+        this.convertsStrings = isJms && text.startsWith(Selector.CONVERT_STRINGS);
+        this.lexer =
+                new SelectorLexer(
+                        convertsStrings ? text.substring(Selector.CONVERT_STRINGS.length()) : text,
+                        isJms);
     }
 
     Selector parse() {
@@ -195,13 +200,17 @@ final class SelectorParser {
 
     private SelectorExpression equal(SelectorExpression left) {
         return isJms
-                ? new Binary(left, JmsOperators::equal, operand(), true)
+                ? new Binary(left, converting(JmsOperators::equal, false), operand(), true)
                 : new Equal(left, operand());
     }
 
     private SelectorExpression ordering(SelectorExpression left, IntPredicate sign) {
         return isJms
-                ? new Binary(numeric(left), JmsOperators.ordering(sign), numeric(operand()), true)
+                ? new Binary(
+                        numeric(left),
+                        converting(JmsOperators.ordering(sign), false),
+                        numeric(operand()),
+                        true)
                 : new Ordering(numeric(left), sign, numeric(operand()));
     }
 
@@ -229,7 +238,11 @@ final class SelectorParser {
 
     private Binary calculation(SelectorExpression left, char symbol, SelectorExpression right) {
         addPredicates(1);
-        return new Binary(numeric(left), JmsOperators.arithmetic(symbol), numeric(right), false);
+        return new Binary(
+                numeric(left),
+                converting(JmsOperators.arithmetic(symbol), true),
+                numeric(right),
+                false);
     }
 
     private SelectorExpression value() {
@@ -287,5 +300,9 @@ final class SelectorParser {
 
     private static boolean isArithmetic(SelectorExpression expression) {
         return expression instanceof Binary binary && !binary.isCondition();
+    }
+
+    private JmsOperators.Operator converting(JmsOperators.Operator operator, boolean isArithmetic) {
+        return convertsStrings ? JmsOperators.convertingStrings(operator, isArithmetic) : operator;
     }
 }

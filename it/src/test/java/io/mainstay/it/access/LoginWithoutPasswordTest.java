@@ -22,6 +22,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.mainstay.it.redis.RawRedisSocket;
+import io.mainstay.it.stomp.RawStompClient;
 import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.ListServices;
@@ -99,7 +100,7 @@ class LoginWithoutPasswordTest {
                                     "[{\"namespaceName\":\"a\",\"notificationId\":1}]",
                                     StandardCharsets.UTF_8));
     private static final String ALL_PROTOCOLS =
-            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','redis','dtm','seata','spring-config','apollo']";
+            "['http','eureka','grpc','amqp','rabbitmq','rabbitmq-metrics','kafka','zookeeper','redis','stomp','dtm','seata','spring-config','apollo']";
 
     @TempDir static Path directory;
 
@@ -338,6 +339,12 @@ class LoginWithoutPasswordTest {
                                         tls.getSocketFactory()
                                                 .createSocket("127.0.0.1", node.port("redis")))
                                 : new RawRedisSocket(node.port("redis"));
+                var stomp =
+                        secure
+                                ? new RawStompClient(
+                                        tls.getSocketFactory()
+                                                .createSocket("127.0.0.1", node.port("stomp")))
+                                : new RawStompClient(node.port("stomp"));
                 SeataWireClient tm = seata(secure);
                 SeataWireClient rm = seata(secure)) {
             amqp.createChannel().queueDeclare();
@@ -349,7 +356,11 @@ class LoginWithoutPasswordTest {
             assertThat(tm.begin()).isNotEmpty();
             assertThat(redis.call("SET a b")).isEqualTo("+OK");
 
+            stomp.connect("").call("SEND|destination:/topic/a");
+
             revoke.run();
+
+            assertThat(stomp.error().header("message")).isEqualTo("connection_forced");
 
             assertThat(redis.read()).isEqualTo(RawRedisSocket.CLOSED);
             assertHttpStatus(401, secure);

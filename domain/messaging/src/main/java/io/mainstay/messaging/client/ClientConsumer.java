@@ -16,6 +16,7 @@ import io.mainstay.messaging.message.FieldTable;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /// A consumer of a [BrokerClient], with its unacked deliveries. Their tags count from 1.
@@ -137,6 +138,10 @@ public final class ClientConsumer {
     void restore(long tag, long sequence) {
         table.restore(tag, this, sequence);
         unacked.set(table.count());
+    }
+
+    Set<Long> unackedSequences() {
+        return table.unackedSequences();
     }
 
     void requeueIfClosed() {

@@ -11,8 +11,10 @@ import io.mainstay.messaging.client.ClientPublisher.Admitted;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -149,8 +151,7 @@ public final class ClientTransaction {
             release();
             result.complete(null);
         } else {
-            restoreDeliveries();
-            settlements.forEach(each -> each.consumer.settle(each.tag, false, Settlement.REQUEUE));
+            requeueDeliveries();
             release();
             result.completeExceptionally(
                     new ClientException(
@@ -167,6 +168,20 @@ public final class ClientTransaction {
             restoreDeliveries();
             settlements.forEach(each -> each.consumer.requeueIfClosed());
             release();
+        }
+    }
+
+    /// Skips a message that the queue has already requeued and delivered again, which would otherwise be taken from its consumer.
+    private void requeueDeliveries() {
+        Map<ClientConsumer, Set<Long>> redelivered = new HashMap<>();
+        for (Settled each : settlements) {
+            each.consumer.onSettled(each.tag, Settlement.REQUEUE);
+            if (!client.isClosed()
+                    && !redelivered
+                            .computeIfAbsent(each.consumer, ClientConsumer::unackedSequences)
+                            .contains(each.sequence)) {
+                each.consumer.handle().settle(each.sequence, each.sequence, Settlement.REQUEUE);
+            }
         }
     }
 

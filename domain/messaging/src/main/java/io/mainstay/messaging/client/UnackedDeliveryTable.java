@@ -3,6 +3,8 @@ package io.mainstay.messaging.client;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /// Stores a channel's unacked deliveries by delivery tag. Confined to the event loop.
 ///
@@ -187,5 +189,15 @@ public final class UnackedDeliveryTable {
         }
         first = 0;
         end = at;
+    }
+
+    Set<Long> unackedSequences() {
+        Set<Long> all = new HashSet<>();
+        for (int at = first; at < end; at++) {
+            if (sources[at] != null) {
+                all.add(sequences[at]);
+            }
+        }
+        return all;
     }
 }

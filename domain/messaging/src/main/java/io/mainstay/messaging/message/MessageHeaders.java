@@ -103,7 +103,8 @@ public final class MessageHeaders {
         };
     }
 
-    private static @Nullable Object scalar(@Nullable Object value) {
+    /// Returns a header value as a string, a number or a boolean; `null` for other types.
+    public static @Nullable Object scalar(@Nullable Object value) {
         return switch (value) {
             case String _, Number _, Boolean _ -> value;
             case FieldValue.UnsignedByte(int number) -> number;

@@ -3101,7 +3101,7 @@ paths:
     delete:
       tags: [messaging]
       operationId: closeConnection
-      summary: Closes a connection with AMQP reply code 320. Requires the OPERATOR role.
+      summary: Closes a connection with its protocol's error, such as AMQP's reply code 320. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/Reason"
       responses:

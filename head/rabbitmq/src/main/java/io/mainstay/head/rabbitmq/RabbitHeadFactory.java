@@ -43,10 +43,22 @@ public final class RabbitHeadFactory implements HeadFactory {
     /// Maps the ports that RabbitMQ also has to its protocol names.
     private static final Map<String, String> PROTOCOLS =
             Map.of(
-                    "amqp", "amqp",
-                    "amqps", "amqp/ssl",
-                    "rabbitmq", "http",
-                    "rabbitmq-metrics", "http/prometheus");
+                    "amqp",
+                    "amqp",
+                    "amqps",
+                    "amqp/ssl",
+                    "stomp",
+                    "stomp",
+                    "stomp-ws",
+                    "http/web-stomp",
+                    "mqtt",
+                    "mqtt",
+                    "mqtt-ws",
+                    "http/web-mqtt",
+                    "rabbitmq",
+                    "http",
+                    "rabbitmq-metrics",
+                    "http/prometheus");
 
     @Override
     public List<HeadPort> ports() {

@@ -206,6 +206,8 @@ final class RabbitHealthCalls {
         String lower = protocol.toLowerCase(Locale.ROOT);
         return switch (lower) {
             case "amqp091", "amqp0.9.1", "amqp0-9-1", "amqp0_9_1" -> "amqp";
+            case "web-stomp", "web_stomp" -> "http/web-stomp";
+            case "web-mqtt", "web_mqtt" -> "http/web-mqtt";
             case "amqps" -> "amqp/ssl";
             case "http1", "http1.1", "http_api", "management", "management_ui", "ui" -> "http";
             default -> lower;

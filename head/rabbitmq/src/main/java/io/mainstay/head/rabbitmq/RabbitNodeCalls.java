@@ -111,7 +111,8 @@ final class RabbitNodeCalls {
         List<Map<String, Object>> contexts = new ArrayList<>();
         for (Listener listener : config.nodeInfo().get().listeners()) {
             listeners.add(listenerJson(listener, config.node()));
-            if (listener.protocol().startsWith("http")) {
+            if (listener.protocol().startsWith("http")
+                    && !listener.protocol().startsWith("http/web-")) {
                 contexts.add(contextJson(listener, config.node()));
             }
         }

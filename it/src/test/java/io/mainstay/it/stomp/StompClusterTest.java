@@ -1,0 +1,109 @@
+package io.mainstay.it.stomp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Tests STOMP across nodes, and on a node that is short of disk or memory.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class StompClusterTest {
+    @TempDir Path home;
+
+    @Test
+    void topicsSpanNodesAndReceiptedMessagesSurviveAKill() throws Exception {
+        try (TestCluster<NodeProcess> cluster = TestCluster.processes(home, 3);
+                RawStompClient first =
+                        new RawStompClient(cluster.node(1).port("stomp")).connect("");
+                RawStompClient second =
+                        new RawStompClient(cluster.node(2).port("stomp")).connect("");
+                RawStompClient third =
+                        new RawStompClient(cluster.node(3).port("stomp")).connect("")) {
+            cluster.awaitBalanced();
+            first.call("SUBSCRIBE|id:t|destination:/topic/news");
+            third.call("SUBSCRIBE|id:t|destination:/topic/news");
+            second.call("SEND|destination:/topic/news", "before");
+            assertThat(first.message().body()).isEqualTo("before");
+            assertThat(third.message().body()).isEqualTo("before");
+            first.call("SUBSCRIBE|id:q|destination:/queue/work|ack:client");
+            for (int i = 0; i < 100; i++) {
+                first.call("SEND|destination:/queue/work|persistent:true", "m" + i);
+            }
+            second.call("SUBSCRIBE|id:q|destination:/queue/work|ack:client");
+
+            cluster.node(1).kill();
+
+            Set<String> bodies = new HashSet<>();
+            while (bodies.size() < 100) {
+                bodies.add(second.message().body());
+            }
+            second.call("SEND|destination:/topic/news", "after");
+            assertThat(third.message().body()).isEqualTo("after");
+        }
+    }
+
+    @Test
+    void alarmBlocksPublishers() throws Exception {
+        try (EmbeddedNode node =
+                        EmbeddedNode.start(
+                                home, "disk.watermark-bytes=" + 2 * home.toFile().getTotalSpace());
+                RawStompClient client = new RawStompClient(node.port("stomp")).connect("")) {
+            client.call("BEGIN|transaction:t");
+            Conditions.await(
+                    "the connection to be blocked",
+                    StompCases.DEADLINE,
+                    () -> {
+                        client.write("SEND|destination:/topic/news", "");
+                        return TestHttp.get(node.httpUrl() + "/api/v1/messaging/connections")
+                                .body()
+                                .contains("blocked");
+                    });
+        }
+    }
+
+    @Test
+    void largeTopicMessageReachesMoreSubscribersThanFitInMemory() throws Exception {
+        String body = "x".repeat(4 << 20);
+        try (NodeProcess node =
+                        NodeProcess.start(
+                                JavaProcess.sameJava(),
+                                List.of("-XX:MaxDirectMemorySize=256m"),
+                                home);
+                RawStompClient sender = new RawStompClient(node.port("stomp")).connect("");
+                ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> results = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                RawStompClient client = new RawStompClient(node.port("stomp")).connect("");
+                client.call("SUBSCRIBE|id:1|destination:/topic/large");
+                results.add(
+                        readers.submit(
+                                () -> {
+                                    try (client) {
+                                        client.skip(body.length());
+                                        return null;
+                                    }
+                                }));
+            }
+            sender.call("SEND|destination:/topic/large", body);
+            assertThat(results)
+                    .allSatisfy(result -> assertThat(result).succeedsWithin(StompCases.DEADLINE));
+        }
+    }
+}

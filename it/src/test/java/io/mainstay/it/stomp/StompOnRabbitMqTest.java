@@ -1,0 +1,36 @@
+package io.mainstay.it.stomp;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
+import io.mainstay.it.amqp.differential.ReferenceRabbitMq.Plugin;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Shows that the shared cases describe RabbitMQ's behaviour.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class StompOnRabbitMqTest extends StompCases {
+    @AutoClose private static ReferenceRabbitMq rabbit;
+
+    @BeforeAll
+    static void start(@TempDir Path home) throws IOException {
+        assumeTrue(ReferenceRabbitMq.isAvailable(), "skipped: RabbitMQ is missing");
+        rabbit = ReferenceRabbitMq.start(home, Plugin.STOMP, Plugin.WEB_STOMP);
+    }
+
+    @Override
+    int port() {
+        return rabbit.port(Plugin.STOMP);
+    }
+
+    @Override
+    int webSocketPort() {
+        return rabbit.port(Plugin.WEB_STOMP);
+    }
+}
