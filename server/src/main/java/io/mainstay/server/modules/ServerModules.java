@@ -5,6 +5,7 @@ import io.mainstay.configuration.service.ConfigurationDomain;
 import io.mainstay.coordination.service.CoordinationDomain;
 import io.mainstay.gateway.service.GatewayDomain;
 import io.mainstay.head.amqp.AmqpHeadFactory;
+import io.mainstay.head.amqp10.Amqp10Connection;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.config.apollo.ApolloHeadFactory;
 import io.mainstay.head.config.spring.SpringConfigHeadFactory;
@@ -64,7 +65,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             new GrpcHeadFactory(),
                             new SpringConfigHeadFactory(),
                             new ApolloHeadFactory(),
-                            new AmqpHeadFactory(),
+                            new AmqpHeadFactory(Amqp10Connection::new),
                             new OpenWireHeadFactory(),
                             new StompHeadFactory(),
                             new MqttHeadFactory(),

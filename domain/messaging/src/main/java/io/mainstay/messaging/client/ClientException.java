@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.CompletionException;
 
 /// A failed request of a [BrokerClient]. A protocol maps the kind to its own error code, and shows the message to the client.
-public final class ClientException extends Exception {
+public class ClientException extends Exception {
     private static final long serialVersionUID = 1L;
     private static final Logger LOG = LoggerFactory.getLogger(ClientException.class);
 

@@ -3,6 +3,7 @@ package io.mainstay.messaging.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.common.Check;
+import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
@@ -16,6 +17,7 @@ import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.message.FieldTable;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -145,6 +147,33 @@ public final class ClientTopology {
         return change(
                 new TopologyChange.Unbind(
                         client.vhostName(), exchange, queue, false, key, arguments));
+    }
+
+    /// Finds the bindings that differ only in their arguments. Needs the permissions to remove them.
+    public CompletableFuture<List<BindingView>> bindings(
+            String source, String destination, boolean toExchange, String key) {
+        CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        core.refresh(() -> refreshed.complete(null));
+        Attempt<List<BindingView>> find =
+                () -> {
+                    new TopologyAuthorizer<>(core)
+                            .authorize(
+                                    new TopologyChange.Unbind(
+                                            client.vhostName(),
+                                            source,
+                                            destination,
+                                            toExchange,
+                                            key,
+                                            FieldTable.EMPTY));
+                    return CompletableFuture.completedFuture(
+                            core.vhost().bindingsTo(destination, toExchange).stream()
+                                    .filter(
+                                            each ->
+                                                    each.source().equals(source)
+                                                            && each.routingKey().equals(key))
+                                    .toList());
+                };
+        return refreshed.thenCompose(_ -> retrying(find));
     }
 
     /// Finds a queue. Checks neither permissions nor its owner.

@@ -105,7 +105,7 @@ final class AmqpHandshake {
     private static String describeWrongProtocol(byte[] header) {
         String text = new String(header, StandardCharsets.ISO_8859_1);
         if (text.startsWith("AMQP")) {
-            return "unsupported protocol version AMQP %s.%s.%s (protocol id %s); this port supports 0-9-1"
+            return "unsupported protocol version AMQP %s.%s.%s (protocol id %s); this port supports 0-9-1 and 1.0"
                     .formatted(header[5], header[6], header[7], header[4]);
         }
         if (header[0] == 0x16 && header[1] == 0x03) {
@@ -123,13 +123,13 @@ final class AmqpHandshake {
         Channel channel = connection.transport().context().channel();
         return new AmqpLogin(
                 shared.listener().newLogin(channel.remoteAddress(), null),
-                certificateName(channel));
+                certificateName(shared.config(), channel));
     }
 
     /// Returns the user name in the client certificate that TLS verified, or `null` if there is
     /// none.
-    private @Nullable String certificateName(Channel channel) {
-        AmqpHeadConfig.Tls config = shared.config().tls();
+    static @Nullable String certificateName(AmqpHeadConfig head, Channel channel) {
+        AmqpHeadConfig.Tls config = head.tls();
         SSLSession session = TcpServer.tlsSession(channel);
         if (session == null || config == null || config.clients() == null) {
             return null;

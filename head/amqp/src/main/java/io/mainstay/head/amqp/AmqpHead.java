@@ -16,18 +16,20 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.client.ClientServices;
 import io.mainstay.platform.Platform;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The AMQP 0-9-1 listener, with one plaintext port and an optional TLS port. Stop it before the
+/// The AMQP listener, with one plaintext port and an optional TLS port. Stop it before the
 /// messaging domain.
 public final class AmqpHead implements Head {
 
-    private final TcpServer<AmqpConnection> server;
+    private final TcpServer<AmqpVersionSelector> server;
     private final List<Endpoint> endpoints = new ArrayList<>();
 
-    private AmqpHead(TcpServer<AmqpConnection> server) {
+    private AmqpHead(TcpServer<AmqpVersionSelector> server) {
         this.server = server;
     }
 
@@ -41,7 +43,8 @@ public final class AmqpHead implements Head {
         return start(
                 config,
                 standaloneListener(config, messaging, authenticator, platform),
-                ProtocolTraffic.untracked("amqp"));
+                ProtocolTraffic.untracked("amqp"),
+                null);
     }
 
     static MessagingListener standaloneListener(
@@ -65,13 +68,17 @@ public final class AmqpHead implements Head {
 
     /// Starts the listener and returns once it accepts clients.
     ///
+    /// @param amqp10 `null` to serve only AMQP 0-9-1
     /// @throws PortUnavailableException with a user-facing message, if a port is unavailable or the
     ///     certificate or key is unusable
     public static AmqpHead start(
-            AmqpHeadConfig config, MessagingListener listener, ProtocolTraffic traffic)
+            AmqpHeadConfig config,
+            MessagingListener listener,
+            ProtocolTraffic traffic,
+            @Nullable Amqp10Factory amqp10)
             throws PortUnavailableException {
         // No idle timeout: heartbeats and the handshake timeout close idle sockets.
-        TcpServer<AmqpConnection> server =
+        TcpServer<AmqpVersionSelector> server =
                 new TcpServer<>(traffic, new TcpLimits(listener.maxSockets(), Duration.ZERO));
         AmqpSharedState shared = new AmqpSharedState(config, listener);
         AmqpHead head = new AmqpHead(server);
@@ -79,14 +86,15 @@ public final class AmqpHead implements Head {
         try {
             if (config.port() != AmqpHeadConfig.NO_PORT) {
                 TcpPort plain = new TcpPort("amqp", "amqp", config.host(), config.port(), null);
-                head.endpoints.add(server.listen(plain, () -> new AmqpConnection(shared, false)));
+                head.endpoints.add(
+                        server.listen(plain, () -> new AmqpVersionSelector(shared, false, amqp10)));
             }
             AmqpHeadConfig.Tls tls = config.tls();
             if (tls != null) {
                 head.endpoints.add(
                         server.listen(
                                 createTlsPort(config.host(), tls),
-                                () -> new AmqpConnection(shared, true)));
+                                () -> new AmqpVersionSelector(shared, true, amqp10)));
             }
             started = true;
         } finally {
@@ -96,7 +104,11 @@ public final class AmqpHead implements Head {
         }
         listener.services()
                 .alarm()
-                .addListener(() -> server.forEachConnection(AmqpConnection::onAlarmChanged));
+                .addListener(
+                        () ->
+                                server.forEachConnection(
+                                        socket ->
+                                                socket.ifAmqp091(AmqpConnection::onAlarmChanged)));
         return head;
     }
 
@@ -125,7 +137,8 @@ public final class AmqpHead implements Head {
 
     /// Closes the connections that no network rule admits any longer. Any thread.
     void closeRevokedNetworkClients() {
-        server.forEachConnection(AmqpConnection::closeIfNetworkRuleRemoved);
+        server.forEachConnection(
+                socket -> socket.ifAmqp091(AmqpConnection::closeIfNetworkRuleRemoved));
     }
 
     /// The number of open sockets.

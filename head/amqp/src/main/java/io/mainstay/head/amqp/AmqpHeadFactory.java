@@ -34,13 +34,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/// Declares the settings of the AMQP 0-9-1 listener and starts it with the node.
+/// Declares the settings of the AMQP listener and starts it with the node.
 public final class AmqpHeadFactory implements HeadFactory {
 
-    private static final HeadPort PLAIN = new HeadPort("amqp", 5672, "AMQP 0-9-1");
+    private static final HeadPort PLAIN = new HeadPort("amqp", 5672, "AMQP 0-9-1 and 1.0");
     private static final HeadPort TLS =
-            new HeadPort("amqps", 5671, "AMQP 0-9-1 over TLS", Encryption.ALWAYS);
+            new HeadPort("amqps", 5671, "AMQP 0-9-1 and 1.0 over TLS", Encryption.ALWAYS);
     private static final String CLIENT_CA = "amqps.client-ca";
+
+    private final Amqp10Factory amqp10;
+
+    public AmqpHeadFactory(Amqp10Factory amqp10) {
+        this.amqp10 = amqp10;
+    }
 
     @Override
     public List<HeadPort> ports() {
@@ -166,7 +172,8 @@ public final class AmqpHeadFactory implements HeadFactory {
                                 Set.copyOf(values.list("amqp.loopback-users")),
                                 context.node().id()),
                         MessagingListener.of(context, ClientProtocol.AMQP),
-                        context.traffic("amqp"));
+                        context.traffic("amqp"),
+                        amqp10);
         context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
         return head;
     }

@@ -1,0 +1,154 @@
+package io.mainstay.head.amqp10;
+
+import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.messaging.client.ClientException;
+
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Numbers a session's deliveries, and translates the client's dispositions to settlements. The domain limits the number of unsettled deliveries.
+final class UnsettledDeliveries {
+
+    /// @param id the delivery id without wraparound; the wire has its low 32 bits
+    /// @param tag the consumer's number of the delivery
+    record Unsettled(long id, ConsumerLink link, long tag) {}
+
+    private final Amqp10Session session;
+    private final TreeMap<Long, Unsettled> byId = new TreeMap<>();
+
+    /// The unsettled deliveries that have an outcome in an open transaction.
+    private final TreeMap<Long, Unsettled> retired = new TreeMap<>();
+
+    private long nextId;
+
+    /// The highest id that was unsettled when its link ended.
+    private long lastDiscardedId = -1;
+
+    UnsettledDeliveries(Amqp10Session session) {
+        this.session = session;
+    }
+
+    /// Returns the id for a delivery that is sent settled.
+    int skipId() {
+        return (int) nextId++;
+    }
+
+    int add(ConsumerLink link, long tag) {
+        byId.put(nextId, new Unsettled(nextId, link, tag));
+        return skipId();
+    }
+
+    void discard(ConsumerLink link) {
+        for (Iterator<Unsettled> all = byId.values().iterator(); all.hasNext(); ) {
+            Unsettled delivery = all.next();
+            if (delivery.link() == link) {
+                lastDiscardedId = Math.max(lastDiscardedId, delivery.id());
+                all.remove();
+            }
+        }
+    }
+
+    void onDisposition(Disposition disposition) throws ClientException {
+        DeliveryState state = disposition.getState();
+        Object outcome =
+                state instanceof TransactionalState transactional
+                        ? transactional.getOutcome()
+                        : state;
+        if (disposition.getRole() == Role.SENDER
+                || !(disposition.getSettled() || outcome instanceof Outcome)) {
+            return;
+        }
+        long first = nextId - Integer.toUnsignedLong((int) (nextId - disposition.getFirst()));
+        long count =
+                1
+                        + (disposition.hasLast()
+                                ? Integer.toUnsignedLong(
+                                        (int) (disposition.getLast() - disposition.getFirst()))
+                                : 0);
+        if (count > Integer.MAX_VALUE) {
+            throw Amqp10Exception.invalidField(
+                    "A disposition's last delivery id precedes its first");
+        }
+        Map<Long, Unsettled> range = byId.subMap(first, first + count);
+        List<Unsettled> deliveries = new ArrayList<>(range.values());
+        range.clear();
+        if (disposition.getSettled() && !retired.isEmpty()) {
+            retired.subMap(first, first + count).clear();
+        }
+        if (state instanceof TransactionalState transactional) {
+            // The server may have requeued a delivery before the client learned that its link
+            // failed.
+            if (deliveries.size() < count && first <= lastDiscardedId) {
+                session.connection.transactions.doom(state, DeclaredTransaction.REQUEUED);
+            }
+            for (Unsettled delivery : deliveries) {
+                session.connection
+                        .transactions
+                        .require(transactional.getTxnId())
+                        .retire(delivery, withoutDetails(outcome));
+                if (!disposition.getSettled()) {
+                    retired.put(delivery.id(), delivery);
+                }
+            }
+            return;
+        }
+        for (Unsettled delivery : deliveries) {
+            delivery.link().settle(delivery.tag(), outcome);
+        }
+        if (!disposition.getSettled() && !deliveries.isEmpty()) {
+            writeSettled(first, deliveries.getLast().id(), state);
+        }
+    }
+
+    void onDischarged(Unsettled delivery, DeliveryState outcome) {
+        if (retired.remove(delivery.id()) != null) {
+            writeSettled(delivery.id(), delivery.id(), outcome);
+        }
+    }
+
+    /// The client keeps a delivery that it has not settled. Any other is requeued.
+    void onRolledBack(Unsettled delivery) {
+        if (retired.remove(delivery.id()) != null && delivery.link().isAttached()) {
+            byId.put(delivery.id(), delivery);
+        } else {
+            delivery.link().settle(delivery.tag(), null);
+        }
+    }
+
+    /// Settles deliveries for a client that waits for the server to settle first.
+    private void writeSettled(long firstId, long lastId, DeliveryState state) {
+        session.write(
+                new Disposition()
+                        .setRole(Role.SENDER)
+                        .setFirst((int) firstId)
+                        .setLast((int) lastId)
+                        .setSettled(true)
+                        .setState(withoutDetails(state)));
+    }
+
+    /// Returns an outcome without the error or annotations, whose size the client chooses.
+    private static DeliveryState withoutDetails(@Nullable Object outcome) {
+        return switch (outcome) {
+            case Accepted accepted -> accepted;
+            case Released released -> released;
+            case Rejected _ -> new Rejected();
+            case Modified modified ->
+                    new Modified(modified.isDeliveryFailed(), modified.isUndeliverableHere());
+            case null, default -> new Modified(true, false);
+        };
+    }
+}

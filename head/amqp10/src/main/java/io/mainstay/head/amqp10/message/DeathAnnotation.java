@@ -1,0 +1,44 @@
+package io.mainstay.head.amqp10.message;
+
+import io.mainstay.messaging.message.FieldTable;
+
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Converts the `x-death` header of a dead-lettered message to RabbitMQ's `x-opt-deaths` annotation.
+final class DeathAnnotation {
+
+    static final String HEADER = "x-death";
+    static final String NAME = "x-opt-deaths";
+
+    private DeathAnnotation() {}
+
+    static Map<?, ?>[] of(List<?> deaths) {
+        return deaths.stream()
+                .filter(FieldTable.class::isInstance)
+                .map(death -> convert((FieldTable) death))
+                .toArray(Map<?, ?>[]::new);
+    }
+
+    private static Map<Symbol, @Nullable Object> convert(FieldTable death) {
+        Map<Symbol, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put(Symbol.valueOf("queue"), FieldValues.fromField(death.get("queue")));
+        fields.put(Symbol.valueOf("reason"), Symbol.valueOf(String.valueOf(death.get("reason"))));
+        fields.put(Symbol.valueOf("first-time"), FieldValues.fromField(death.get("time")));
+        fields.put(Symbol.valueOf("exchange"), FieldValues.fromField(death.get("exchange")));
+        if (death.get("count") instanceof Long count) {
+            fields.put(Symbol.valueOf("count"), UnsignedLong.valueOf(count));
+        }
+        if (death.get("routing-keys") instanceof List<?> keys) {
+            fields.put(
+                    Symbol.valueOf("routing-keys"),
+                    keys.stream().map(String::valueOf).toArray(String[]::new));
+        }
+        return fields;
+    }
+}

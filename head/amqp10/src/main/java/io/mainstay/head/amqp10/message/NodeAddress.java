@@ -1,0 +1,99 @@
+package io.mainstay.head.amqp10.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.messaging.client.ClientException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Objects;
+
+/// The address of a link's terminus, or of a message.
+public sealed interface NodeAddress {
+
+    String QUEUES = "/queues/";
+    String EXCHANGES = "/exchanges/";
+
+    String exchange();
+
+    String routingKey();
+
+    /// `/queues/NAME`: a queue that must exist.
+    record Queue(String name) implements NodeAddress {
+        @Override
+        public String exchange() {
+            return "";
+        }
+
+        @Override
+        public String routingKey() {
+            return name;
+        }
+    }
+
+    /// `/exchanges/NAME` or `/exchanges/NAME/KEY`.
+    record Exchange(String exchange, String routingKey) implements NodeAddress {}
+
+    /// A plain name, which follows the conventions of JMS.
+    record Jms(JmsDestination destination) implements NodeAddress {
+        @Override
+        public String exchange() {
+            return destination.exchange();
+        }
+
+        @Override
+        public String routingKey() {
+            return destination.routingKey();
+        }
+    }
+
+    /// @param type the type of a plain name; a queue if `null`
+    static NodeAddress parse(String text, @Nullable JmsNodeType type) throws ClientException {
+        if (!text.isEmpty() && !text.startsWith("/")) {
+            return new Jms(
+                    Objects.requireNonNullElse(type, JmsNodeType.QUEUE)
+                            .destination(checkLength(text)));
+        }
+        String[] parts = text.split("/", 5);
+        if (text.startsWith(QUEUES) && parts.length == 3 && !parts[2].isEmpty()) {
+            return new Queue(decode(parts[2]));
+        }
+        if (text.startsWith(EXCHANGES) && parts.length <= 4 && !parts[2].isEmpty()) {
+            return new Exchange(decode(parts[2]), parts.length == 4 ? decode(parts[3]) : "");
+        }
+        throw Amqp10Exception.invalidField(
+                "Invalid address '%s' (allowed: /queues/QUEUE, /exchanges/EXCHANGE, /exchanges/EXCHANGE/KEY, or a name without a leading slash)"
+                        .formatted(text));
+    }
+
+    /// Returns RabbitMQ's address for a route.
+    static String format(String exchange, String routingKey) {
+        return (exchange.isEmpty() ? QUEUES : EXCHANGES + encode(exchange) + "/")
+                + encode(routingKey);
+    }
+
+    static String encode(String name) {
+        return URLEncoder.encode(name, UTF_8).replace("+", "%20");
+    }
+
+    /// Decodes a percent-encoded name or routing key.
+    static String decode(String segment) throws Amqp10Exception {
+        try {
+            return checkLength(URLDecoder.decode(segment.replace("+", "%2B"), UTF_8));
+        } catch (IllegalArgumentException malformed) {
+            throw Amqp10Exception.invalidField(
+                    "Invalid percent-encoding in '%s'".formatted(segment));
+        }
+    }
+
+    static String checkLength(String name) throws Amqp10Exception {
+        if (!FieldValues.isShort(name)) {
+            throw Amqp10Exception.invalidField(
+                    "Name or routing key is longer than 255 bytes: '%s'".formatted(name));
+        }
+        return name;
+    }
+}
