@@ -146,6 +146,7 @@
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.17.0</micrometer.version>
     <!-- Newer 4.2 releases lack their native jars on Maven Central. -->
+    <qpid-jms.version>2.7.0</qpid-jms.version>
     <protonj2.version>1.5.0</protonj2.version>
     <netty.version>4.2.18.Final</netty.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>

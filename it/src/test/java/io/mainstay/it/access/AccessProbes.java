@@ -182,6 +182,7 @@ final class AccessProbes {
     List<Probe> all() {
         return Stream.of(
                         basic(),
+                        new Amqp10Probes(node).all(),
                         new RemotingProbes(node).all(),
                         new NacosProbes(node).all(),
                         new RedisProbes(node).all())

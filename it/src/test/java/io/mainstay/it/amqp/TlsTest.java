@@ -15,6 +15,9 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestNode;
 
+import jakarta.jms.JMSContext;
+
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -141,6 +144,21 @@ class TlsTest {
         new java.util.Random(1).nextBytes(body);
         channel.basicPublish("", queue, null, body);
         assertThat(AmqpTestContext.take(channel, queue).getBody()).isEqualTo(body);
+    }
+
+    @Test
+    void amqp10ClientLogsInWithItsCertificate() throws Exception {
+        JmsConnectionFactory factory =
+                new JmsConnectionFactory("amqps://127.0.0.1:" + node.amqpsPort());
+        factory.setSslContext(trusting(orders));
+        try (JMSContext context = factory.createContext()) {
+            var queue = context.createTemporaryQueue();
+            context.createProducer().send(queue, "m");
+            assertThat(
+                            context.createConsumer(queue)
+                                    .receiveBody(String.class, AmqpTestContext.TIMEOUT.toMillis()))
+                    .isEqualTo("m");
+        }
     }
 
     @Test

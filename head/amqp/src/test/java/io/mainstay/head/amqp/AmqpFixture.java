@@ -78,7 +78,8 @@ final class AmqpFixture implements AutoCloseable {
                                 config.loopbackUsers(),
                                 RealPlatform.at(Path.of("target", "unused")).clock(),
                                 config.nodeName()),
-                        ProtocolTraffic.untracked("amqp"));
+                        ProtocolTraffic.untracked("amqp"),
+                        null);
     }
 
     ConnectionFactory factory() {

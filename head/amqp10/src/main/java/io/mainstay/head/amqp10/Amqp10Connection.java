@@ -10,13 +10,13 @@ import io.mainstay.head.amqp10.wire.Amqp10Frame;
 import io.mainstay.head.amqp10.wire.Amqp10Frame.ProtocolHeader;
 import io.mainstay.head.amqp10.wire.Amqp10FrameDecoder;
 import io.mainstay.head.amqp10.wire.Amqp10FrameWriter;
-import io.mainstay.head.amqp10.wire.Capabilities;
 import io.mainstay.head.amqp10.wire.ValueReader;
 import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.head.messaging.MessagingSocket;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.JmsClient;
 import io.netty.channel.ChannelPipeline;
 
 import org.apache.qpid.protonj2.types.transport.Begin;
@@ -98,6 +98,11 @@ public final class Amqp10Connection extends MessagingSocket {
 
     @Override
     protected void beforeFlush() {
+        if (jms != null && !isClosing() && jms.hasLostClientId()) {
+            fail(
+                    new ClientException(
+                            Kind.FORCED, "The connection no longer holds its container id"));
+        }
         out.flush();
     }
 
@@ -186,7 +191,7 @@ public final class Amqp10Connection extends MessagingSocket {
     /// Makes the container id the JMS client id.
     private CompletableFuture<Void> identify(BrokerClient client, Open request) {
         jms = new JmsClient(client, "");
-        if (Capabilities.contains(request.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION)) {
+        if (OpenNegotiation.needsContainerLock(request)) {
             return jms.claimClientId(request.getContainerId());
         }
         jms.useClientId(request.getContainerId());

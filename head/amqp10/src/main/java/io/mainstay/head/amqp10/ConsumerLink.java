@@ -20,6 +20,8 @@ import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ConsumerArguments;
+import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.apache.qpid.protonj2.types.Symbol;
@@ -298,7 +300,14 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
             from.settle(deliveryTag, false, isStream() ? Settlement.ACK : Settlement.RELEASE);
             return;
         }
-        TransferPayload payload = MessageExporter.encode(delivery, isStream(), isJms);
+        TransferPayload payload;
+        try {
+            payload = MessageExporter.encode(delivery, isStream(), isJms);
+        } catch (RuntimeException bug) {
+            // The queue session would skip the rest of its batch.
+            fail(ClientException.of(bug));
+            return;
+        }
         if (payload.remaining() > maxMessageBytes) {
             fail(
                     new Amqp10Exception(

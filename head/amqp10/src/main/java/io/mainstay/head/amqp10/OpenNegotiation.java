@@ -16,6 +16,7 @@ import org.apache.qpid.protonj2.types.transport.Open;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Interprets a client's `open`, and builds the server's.
 final class OpenNegotiation {
@@ -25,7 +26,16 @@ final class OpenNegotiation {
     private static final long MIN_CLIENT_IDLE_TIMEOUT_MS = 100;
     private static final String VHOST_PREFIX = "vhost:";
 
+    /// The container id of a Qpid JMS connection without a client id.
+    private static final Pattern GENERATED_ID = Pattern.compile("ID:[0-9a-f-]{36}:[0-9]+");
+
     private OpenNegotiation() {}
+
+    /// A generated id is unique without a lock, which would take a write and a permission.
+    static boolean needsContainerLock(Open request) {
+        return Capabilities.contains(request.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION)
+                && !GENERATED_ID.matcher(request.getContainerId()).matches();
+    }
 
     static void check(Open request) throws ClientException {
         if (request.getMaxFrameSize() < Amqp10Frame.MIN_MAX_BYTES) {

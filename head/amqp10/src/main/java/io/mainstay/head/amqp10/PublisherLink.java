@@ -13,6 +13,7 @@ import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientPublisher;
 import io.mainstay.messaging.client.DirectReplyRouter;
+import io.mainstay.messaging.jms.JmsDestination;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Released;

@@ -5,6 +5,7 @@ import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.StreamOffsetDecoder;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.JmsClient;
 
 import org.apache.qpid.protonj2.types.DescribedType;
 import org.apache.qpid.protonj2.types.Symbol;

@@ -57,7 +57,8 @@ public final class ManagementHandler {
         return response.exceptionallyCompose(
                 failure -> {
                     ClientException error = ClientException.of(failure);
-                    return error.kind() == Kind.ACCESS_REFUSED && !path.contains("/amq.")
+                    boolean isReservedName = path.contains("/amq.");
+                    return error.kind() == Kind.ACCESS_REFUSED && !isReservedName
                             ? CompletableFuture.failedFuture(error)
                             : completedFuture(
                                     new ManagementResponse(

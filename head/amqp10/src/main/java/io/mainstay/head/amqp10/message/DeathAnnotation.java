@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10.message;
 
 import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldValue;
 
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnsignedLong;
@@ -27,10 +28,12 @@ final class DeathAnnotation {
 
     private static Map<Symbol, @Nullable Object> convert(FieldTable death) {
         Map<Symbol, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put(Symbol.valueOf("queue"), FieldValues.fromField(death.get("queue")));
+        fields.put(Symbol.valueOf("queue"), FieldValues.text(death.get("queue")));
         fields.put(Symbol.valueOf("reason"), Symbol.valueOf(String.valueOf(death.get("reason"))));
-        fields.put(Symbol.valueOf("first-time"), FieldValues.fromField(death.get("time")));
-        fields.put(Symbol.valueOf("exchange"), FieldValues.fromField(death.get("exchange")));
+        if (death.get("time") instanceof FieldValue.Timestamp time) {
+            fields.put(Symbol.valueOf("first-time"), FieldValues.fromField(time));
+        }
+        fields.put(Symbol.valueOf("exchange"), FieldValues.text(death.get("exchange")));
         if (death.get("count") instanceof Long count) {
             fields.put(Symbol.valueOf("count"), UnsignedLong.valueOf(count));
         }

@@ -6,11 +6,13 @@ import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.head.amqp10.wire.ValueWriter;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.messaging.message.StoredMessage;
 
+import org.apache.qpid.protonj2.codec.EncodingCodes;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
@@ -166,12 +168,12 @@ public final class MessageExporter {
                                 isAnnotation
                                         ? MessageAnnotations.DESCRIPTOR_CODE
                                         : ApplicationProperties.DESCRIPTOR_CODE)
-                        .beginMap();
+                        .beginCompound(EncodingCodes.MAP32);
         kept.forEach(out::append);
         added.forEach(
                 (name, value) ->
                         out.write(isAnnotation ? Symbol.valueOf(name) : name).write(value));
-        out.endMap(map, kept.size() + added.size());
+        out.endCompound(map, 2 * (kept.size() + added.size()));
     }
 
     private List<ByteBuffer> exportBody() {

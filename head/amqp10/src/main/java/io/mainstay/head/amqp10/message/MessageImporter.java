@@ -6,6 +6,7 @@ import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties.Property;
@@ -176,7 +177,7 @@ public final class MessageImporter {
 
     static @Nullable String idText(@Nullable Object id) {
         return switch (id) {
-            case String _, Number _ -> id.toString();
+            case String _, Number _ -> String.valueOf(id);
             case UUID uuid -> UUID_PREFIX + uuid;
             case Binary bytes -> HexFormat.of().formatHex(bytes.asByteArray());
             case null, default -> null;

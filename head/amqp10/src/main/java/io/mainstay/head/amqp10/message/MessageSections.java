@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// An encoded message, split into its sections. The body is not decoded. Delivery annotations are meant for this hop, and are dropped.
 public final class MessageSections {
@@ -106,11 +107,11 @@ public final class MessageSections {
 
     private void addMetadata(Class<?> type, ByteBuffer section) throws Amqp10Exception {
         if (type == Header.class) {
-            header = (Header) readWhole(section);
+            header = (Header) decode(section);
         } else if (type == MessageAnnotations.class) {
             annotations = MapSection.parse(section);
         } else if (type == Properties.class) {
-            properties = (Properties) readWhole(section);
+            properties = (Properties) decode(section);
             propertiesBytes = section;
         } else if (type == ApplicationProperties.class) {
             applicationProperties = MapSection.parse(section);
@@ -119,14 +120,8 @@ public final class MessageSections {
         }
     }
 
-    /// Rejects bytes behind the last field, which a consumer might read as another section.
-    private static Object readWhole(ByteBuffer section) throws Amqp10Exception {
-        ValueReader reader = new ValueReader(section);
-        Object value = reader.read();
-        if (value == null || reader.hasRemaining()) {
-            throw Amqp10Exception.malformed("A message section has a wrong size");
-        }
-        return value;
+    private static Object decode(ByteBuffer section) throws Amqp10Exception {
+        return Objects.requireNonNull(new ValueReader(section).read());
     }
 
     private static Amqp10Exception tooLarge(String message) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.JmsDestination;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Date;
 import java.util.function.Supplier;
 
-/// Decodes untrusted AMQP values from an array. protonj2 checks declared sizes and limits nesting to 32 levels. Confined to the thread that created it.
+/// Decodes untrusted AMQP values from an array, each after a [ValueScanner] has checked it. Confined to the thread that created it.
 public final class ValueReader {
 
     private static final Decoder DECODER =
@@ -66,6 +66,7 @@ public final class ValueReader {
 
     /// Reads a value. A timestamp becomes a `Date`, unless it is nested.
     public @Nullable Object read() throws Amqp10Exception {
+        scan(true);
         try {
             return read(buffer, state);
         } catch (RuntimeException cause) {
@@ -81,32 +82,27 @@ public final class ValueReader {
 
     /// Reads the body of a SASL frame, with a decoder that knows no other described types.
     public @Nullable Object readSasl() throws Amqp10Exception {
+        scan(true);
         return decode(() -> SASL_DECODER.readObject(buffer, SASL_DECODER.newDecoderState()));
     }
 
     /// Reads the descriptor of a described value, and returns the class that it stands for.
     public Class<?> readDescriptor() throws Amqp10Exception {
+        scan(false);
         return decode(() -> DECODER.readNextTypeDecoder(buffer, state).getTypeClass());
     }
 
     /// Skips a value without looking at its elements.
     public void skip() throws Amqp10Exception {
+        buffer.setReadOffset(scan(false));
+    }
+
+    private int scan(boolean deep) throws Amqp10Exception {
         try {
-            while (buffer.peekByte() == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
-                buffer.advanceReadOffset(1);
-                skipPrimitive();
-            }
-            skipPrimitive();
+            return new ValueScanner(buffer).scan(deep);
         } catch (RuntimeException cause) {
             throw malformed(cause);
         }
-    }
-
-    private void skipPrimitive() throws Amqp10Exception {
-        if (buffer.peekByte() == EncodingCodes.DESCRIBED_TYPE_INDICATOR) {
-            throw Amqp10Exception.malformed("A descriptor must be a symbol or a number");
-        }
-        DECODER.readNextTypeDecoder(buffer, state).skipValue(buffer, state);
     }
 
     /// Advances to the first byte of a string or binary value.

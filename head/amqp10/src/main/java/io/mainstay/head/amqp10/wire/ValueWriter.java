@@ -10,6 +10,8 @@ import org.apache.qpid.protonj2.types.security.SaslPerformative;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 
 /// Encodes AMQP values into a growing array. Confined to the thread that created it.
 public final class ValueWriter {
@@ -25,6 +27,15 @@ public final class ValueWriter {
     public ValueWriter write(@Nullable Object value) {
         if (value instanceof SaslPerformative) {
             SASL_ENCODER.writeObject(buffer, SASL_ENCODER.newEncoderState(), value);
+        } else if (value instanceof List<?> list) {
+            // protonj2 1.5 cannot encode a list that contains a null, even within a map.
+            int start = beginCompound(EncodingCodes.LIST32);
+            list.forEach(this::write);
+            endCompound(start, list.size());
+        } else if (value instanceof Map<?, ?> map) {
+            int start = beginCompound(EncodingCodes.MAP32);
+            map.forEach((key, element) -> write(key).write(element));
+            endCompound(start, 2 * map.size());
         } else {
             state.getEncoder().writeObject(buffer, state, value);
         }
@@ -57,15 +68,15 @@ public final class ValueWriter {
         return this;
     }
 
-    /// Starts a map, and returns the position to pass to [#endMap].
-    public int beginMap() {
-        buffer.writeByte(EncodingCodes.MAP32).writeInt(0).writeInt(0);
+    /// Starts a `list32` or `map32`, and returns the position to pass to [#endCompound].
+    public int beginCompound(byte code) {
+        buffer.writeByte(code).writeInt(0).writeInt(0);
         return buffer.getWriteOffset() - Integer.BYTES;
     }
 
-    public void endMap(int countPosition, int entries) {
+    public void endCompound(int countPosition, int elements) {
         buffer.setInt(countPosition - Integer.BYTES, buffer.getWriteOffset() - countPosition)
-                .setInt(countPosition, 2 * entries);
+                .setInt(countPosition, elements);
     }
 
     /// Returns the encoded bytes without copying them.

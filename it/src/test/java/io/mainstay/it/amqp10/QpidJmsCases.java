@@ -1,0 +1,107 @@
+package io.mainstay.it.amqp10;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.it.jms.JmsCases;
+
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/// The shared JMS cases with Qpid JMS, and the features of JMS 2 that only this client has.
+abstract class QpidJmsCases extends JmsCases {
+
+    abstract int port();
+
+    @Override
+    protected ConnectionFactory factory() {
+        return factory("");
+    }
+
+    private ConnectionFactory factory(String options) {
+        return new JmsConnectionFactory(
+                "amqp://127.0.0.1:%d?jms.requestTimeout=%d%s"
+                        .formatted(port(), DEADLINE.toMillis(), options));
+    }
+
+    private Session pullingSession() throws JMSException {
+        return session(connect(factory("&jms.prefetchPolicy.all=0"), null));
+    }
+
+    @Test
+    void sharedSubscriptionDividesMessagesAmongConnections() throws Exception {
+        Session first = pullingSession();
+        Topic topic = first.createTopic(name);
+        MessageConsumer one = first.createSharedConsumer(topic, name);
+        MessageConsumer two = pullingSession().createSharedConsumer(topic, name);
+        send(first, topic, "a", "b", "dropped with the subscription");
+        expect(one, "a");
+        expect(two, "b");
+        one.close();
+        two.close();
+        assertThat(first.createSharedConsumer(topic, name).receiveNoWait()).isNull();
+    }
+
+    @Test
+    void sharedDurableSubscriptionIsDeletedOnlyWithoutConsumers() throws Exception {
+        Session session = session();
+        Topic topic = session.createTopic(name);
+        session.createSharedDurableConsumer(topic, name).close();
+        send(session, topic, "kept");
+        try (MessageConsumer other = session().createSharedDurableConsumer(topic, name)) {
+            expect(other, "kept");
+            assertThatThrownBy(() -> session.unsubscribe(name)).isInstanceOf(JMSException.class);
+        }
+        session.unsubscribe(name);
+        assertThatThrownBy(() -> session.unsubscribe(name))
+                .isInstanceOf(InvalidDestinationException.class);
+    }
+
+    @Test
+    void delayedMessageArrivesAfterItsDeliveryTime() throws Exception {
+        Session session = session();
+        Queue queue = session.createQueue(name);
+        MessageProducer producer = session.createProducer(null);
+        for (long delayMs : List.of(3_600_000L, 300L)) {
+            producer.setDeliveryDelay(delayMs);
+            producer.send(queue, session.createTextMessage("after " + delayMs));
+        }
+        MessageConsumer consumer = session.createConsumer(queue);
+        Message message = expect(consumer, "after 300");
+        assertThat(message.getJMSDeliveryTime()).isLessThanOrEqualTo(System.currentTimeMillis());
+        assertThat(consumer.receiveNoWait()).isNull();
+    }
+
+    @Test
+    void rollbacksAreCountedUntilTheMessageIsDeadLettered() throws Exception {
+        Session session =
+                session(
+                        connect(factory("&jms.redeliveryPolicy.maxRedeliveries=2"), null),
+                        Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue(name);
+        send(session(), queue, name, "next");
+        MessageConsumer consumer = session.createConsumer(queue);
+        for (int count = 1; count <= 3; count++) {
+            assertThat(expect(consumer, name).getIntProperty("JMSXDeliveryCount")).isEqualTo(count);
+            session.rollback();
+        }
+        assertThat(expect(consumer, "next").getJMSRedelivered()).isFalse();
+        expect(
+                session()
+                        .createConsumer(
+                                session.createQueue("ActiveMQ.DLQ"), "text = '" + name + "'"),
+                name);
+    }
+}

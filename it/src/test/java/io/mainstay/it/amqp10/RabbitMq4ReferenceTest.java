@@ -1,0 +1,40 @@
+package io.mainstay.it.amqp10;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mainstay.it.amqp.differential.ReferenceRabbitMq;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Checks that the shared cases describe what RabbitMQ 4 does.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class RabbitMq4ReferenceTest extends RabbitMqClientCases {
+
+    private static ReferenceRabbitMq broker;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        String skipped = "skipped: no RabbitMQ 4 (RABBITMQ_PROGRAM)";
+        assumeTrue(ReferenceRabbitMq.isAvailable(), skipped);
+        broker = ReferenceRabbitMq.start(directory);
+        assumeTrue(broker.majorVersion() >= 4, skipped);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (broker != null) {
+            broker.close();
+        }
+    }
+
+    @Override
+    int port() {
+        return broker.amqpPort();
+    }
+}
