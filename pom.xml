@@ -189,6 +189,8 @@
     <sentinel.version>1.8.8</sentinel.version>
     <eureka.version>2.0.6</eureka.version>
     <amqp-client.version>5.35.0</amqp-client.version>
+    <paho.version>1.2.5</paho.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
     <jedis.version>7.0.0</jedis.version>
     <lettuce.version>6.8.2.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>

@@ -6,6 +6,7 @@ import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.log.StorageBench;
+import io.mainstay.bench.mqtt.MqttBench;
 import io.mainstay.bench.nacos.NacosBench;
 import io.mainstay.bench.process.CpuSteal;
 import io.mainstay.bench.redis.RedisBench;
@@ -40,6 +41,7 @@ import java.util.Optional;
             GatewayBench.class,
             NacosBench.class,
             RedisBench.class,
+            MqttBench.class,
             KafkaBench.class,
             RocketMqBench.class,
             StorageBench.class,

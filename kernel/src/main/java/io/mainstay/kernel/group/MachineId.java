@@ -61,6 +61,8 @@ public enum MachineId {
     KEYSPACE_GROUP(37, FormatLevel.V0_3),
     /// The cursors of RocketMQ's pop consumers; in the data groups.
     POP(34, FormatLevel.V0_3),
+    /// MQTT sessions, wills and retained messages; in the first data group.
+    MQTT(39, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

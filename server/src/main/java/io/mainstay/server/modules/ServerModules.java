@@ -30,6 +30,7 @@ import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.keyspace.service.KeyspaceDomain;
 import io.mainstay.messaging.service.MessagingDomain;
+import io.mainstay.messaging.service.MqttDomain;
 import io.mainstay.registry.service.RegistryDomain;
 import io.mainstay.rocketmq.service.RocketMqDomain;
 import io.mainstay.topics.service.TopicsDomain;
@@ -52,6 +53,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             AccessDomain.factory(),
                             RegistryDomain.factory(),
                             MessagingDomain.factory(),
+                            MqttDomain.factory(),
                             TopicsDomain.factory(TopicNamespaceLimits::new),
                             RocketMqDomain.factory(),
                             CoordinationDomain.factory(),

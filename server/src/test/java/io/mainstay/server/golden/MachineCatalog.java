@@ -36,6 +36,9 @@ import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.service.KeyspaceInternals;
 import io.mainstay.keyspace.state.KeyspaceMachine;
+import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
+import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -298,6 +301,12 @@ final class MachineCatalog {
                             QueueLockCommand.class,
                             QueueLockCommand::encode,
                             _ -> QueueLockCommand.LEVEL),
+                    GoldenMachine.of(
+                                    MqttMachine::new,
+                                    MqttCommand.class,
+                                    MqttCommandCodec::encode,
+                                    _ -> MqttCommandCodec.LEVEL)
+                            .withExamples(MqttExamples.COMMANDS),
                     GoldenMachine.of(
                             GroupSettingsMachine::new,
                             GroupSettingCommand.class,

@@ -42,6 +42,7 @@ final class PeerCatalog {
         all.addAll(SegmentFormats.ALL);
         all.addAll(LargeCommandFormats.ALL);
         all.addAll(SessionFormats.ALL);
+        all.add(MqttExamples.REPLY);
         all.addAll(CoordinationFormats.ALL);
         all.addAll(GatewayFormats.ALL);
         all.addAll(NodeFormats.ALL);

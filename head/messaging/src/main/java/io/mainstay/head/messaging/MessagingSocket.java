@@ -104,6 +104,11 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     /// Called once before an open [#client] is closed, which waits for what this method publishes or [awaits][#await].
     protected void onClosing() {}
 
+    /// Stops the deliveries of an open [#client] when the connection begins to close.
+    protected void stopConsumers() {
+        client().stopConsumers();
+    }
+
     protected void onAlarmChanged() {}
 
     /// Called after users or permissions have changed. Consumers are already checked.
@@ -460,7 +465,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
         if (listed != null) {
             listed.state = "closing";
-            listed.client.stopConsumers();
+            stopConsumers();
         }
         pauseReads(false);
         startCloseTimer();
@@ -571,7 +576,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         inputEnded = true;
         startCloseTimer();
         if (listed != null) {
-            listed.client.stopConsumers();
+            stopConsumers();
         }
         scheduleFlush();
     }

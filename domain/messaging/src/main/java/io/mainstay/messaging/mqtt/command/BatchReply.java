@@ -1,0 +1,12 @@
+package io.mainstay.messaging.mqtt.command;
+
+import java.util.List;
+
+/// The reply to a [MqttCommand.Batch].
+///
+/// @param isFenced whether the lease has ended, and with it all its connections
+/// @param evicted the node's connections whose sessions were taken over since its previous batch
+public record BatchReply(boolean isFenced, List<ChangeResult> results, List<Long> evicted) {
+    public static final BatchReply EMPTY = new BatchReply(false, List.of(), List.of());
+    public static final BatchReply FENCED = new BatchReply(true, List.of(), List.of());
+}

@@ -1,0 +1,209 @@
+package io.mainstay.messaging.mqtt.service;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod.Codec;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderCalls;
+import io.mainstay.kernel.runtime.Query;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.messaging.mqtt.command.BatchReply;
+import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
+import io.mainstay.messaging.mqtt.command.MqttFields;
+import io.mainstay.messaging.mqtt.state.MqttMachine;
+import io.mainstay.messaging.mqtt.state.MqttMachine.SessionContents;
+import io.mainstay.messaging.mqtt.state.MqttMachine.SessionName;
+import io.mainstay.messaging.mqtt.state.RetainedStore.Page;
+import io.mainstay.messaging.mqtt.state.RetainedStore.PageRequest;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// One node's access to the MQTT state, wherever its raft group is hosted. Thread-safe; callbacks run on any thread.
+public final class MqttStore implements AutoCloseable {
+    static final int GROUP = GroupKind.DATA.id(1);
+    public static final Codec<BatchReply> REPLY =
+            Codec.ofFields(MqttFields::writeReply, MqttFields::readReply);
+
+    static final Query<MqttMachine, SessionName, SessionContents> SESSION =
+            new Query<>(
+                    MachineId.MQTT,
+                    1,
+                    Codec.ofFields(
+                            (out, name) ->
+                                    MqttFields.writeVhost(out, name.vhost()).text(name.clientId()),
+                            in -> new SessionName(MqttFields.readVhost(in), in.text())),
+                    Codec.ofFields(
+                            (out, session) -> {
+                                out.number(session.id()).number(session.lastId());
+                                MqttFields.writeList(
+                                        out,
+                                        session.subscriptions(),
+                                        MqttFields::writeSubscription);
+                                MqttFields.writeList(
+                                        out, session.staged(), MqttFields::writeDelivery);
+                            },
+                            in ->
+                                    new SessionContents(
+                                            in.number(),
+                                            in.number(),
+                                            MqttFields.readList(in, MqttFields::readSubscription),
+                                            MqttFields.readList(in, MqttFields::readDelivery))),
+                    MqttMachine::session);
+
+    static final Query<MqttMachine, PageRequest, Page> RETAINED =
+            new Query<>(
+                    MachineId.MQTT,
+                    2,
+                    Codec.ofFields(
+                            (out, request) ->
+                                    MqttFields.writeVhost(out, request.vhost())
+                                            .text(request.filter())
+                                            .text(request.after()),
+                            in -> new PageRequest(MqttFields.readVhost(in), in.text(), in.text())),
+                    Codec.ofFields(
+                            (out, page) -> {
+                                MqttFields.writeList(
+                                        out, page.messages(), MqttFields::writeMessage);
+                                MqttFields.writeOptional(out, page.next());
+                            },
+                            in ->
+                                    new Page(
+                                            MqttFields.readList(in, MqttFields::readMessage),
+                                            MqttFields.readOptional(in))),
+                    MqttMachine::retained);
+
+    static final RpcMethod<List<Long>, List<Long>> AWAIT_FORWARDED =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MQTT_AWAIT_FORWARDED,
+                    5_000,
+                    Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers),
+                    Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers));
+
+    /// Only a hint: the node also learns of evictions with its next renewal.
+    static final RpcMethod<Boolean, Boolean> EVICTED =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MQTT_EVICTED,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.ACK,
+                    RpcMethod.ACK);
+
+    private final ReplicatedService<MqttMachine, BatchReply> service;
+    private final LeaderCalls leaderCalls;
+    private final SessionLog log;
+    private volatile @Nullable MqttLeader leader;
+
+    /// Defines the state machine, which must happen before the raft groups start.
+    public static ReplicatedService<MqttMachine, BatchReply> newService() {
+        return ReplicatedService.builder(
+                        MachineId.MQTT, group -> group.id() == GROUP, _ -> new MqttMachine())
+                .replies(REPLY)
+                .query(SESSION)
+                .query(RETAINED)
+                .build();
+    }
+
+    /// Starts the service.
+    ///
+    /// @param thread runs the leader's work in order
+    public MqttStore(
+            ReplicatedService<MqttMachine, BatchReply> service,
+            ServiceRuntime runtime,
+            PeerRpc rpc,
+            Platform platform,
+            Executor thread,
+            MqttQueues queues,
+            long limitBytes) {
+        this.service = service;
+        this.leaderCalls = runtime.leaderCalls();
+        this.log =
+                new SessionLog(
+                        rpc.transport().self(),
+                        platform.random().nextLong(),
+                        limitBytes,
+                        this::write);
+        service.start(runtime);
+        runtime.every(SessionLog.TICK, log::tick);
+        rpc.serve(
+                EVICTED,
+                (_, _, done) -> {
+                    log.renew();
+                    done.accept(true);
+                });
+        leaderCalls.serve(
+                AWAIT_FORWARDED,
+                (_, sequences, done) -> {
+                    if (leader instanceof MqttLeader current) {
+                        current.awaitForwarded(sequences, done);
+                    } else {
+                        done.accept(LeaderCalls.notLeader(GROUP));
+                    }
+                });
+        service.onLeader(
+                term -> {
+                    MqttLeader started =
+                            new MqttLeader(
+                                    term.replica(),
+                                    thread,
+                                    queues,
+                                    platform.clock(),
+                                    node -> rpc.call(node, EVICTED, true, _ -> {}));
+                    leader = started;
+                    term.replica().machine().setListener(started);
+                    term.every(MqttLeader.TICK, started::tick);
+                    return () -> {
+                        leader = null;
+                        started.close();
+                    };
+                });
+    }
+
+    /// All commands may use the reserved disk space: subscribers need them to drain their queues, and the disk alarm stops publishers.
+    static EncodedCommand encode(MqttCommand command) {
+        return new EncodedCommand(MqttCommandCodec.LEVEL, MqttCommandCodec.encode(command), true);
+    }
+
+    public void write(MqttCommand command, Consumer<Result<BatchReply>> done) {
+        service.write(GROUP, encode(command), done);
+    }
+
+    public SessionLog log() {
+        return log;
+    }
+
+    public void readSession(SessionName name, Consumer<Result<SessionContents>> done) {
+        service.read(GROUP, SESSION, name, done);
+    }
+
+    public void readRetained(PageRequest request, Consumer<Result<Page>> done) {
+        service.read(GROUP, RETAINED, request, done);
+    }
+
+    /// Waits a few seconds until messages of the outbox are in their queues, and returns the sequences that a queue has rejected.
+    public void awaitForwarded(List<Long> sequences, Consumer<Result<List<Long>>> done) {
+        leaderCalls.callIdempotent(GROUP, AWAIT_FORWARDED, sequences, done);
+    }
+
+    /// Returns the stats of the cluster if this node is the leader.
+    public Optional<MqttMachine.Stats> leaderStats() {
+        return Optional.ofNullable(service.local(GROUP))
+                .filter(Replica::isLeader)
+                .map(replica -> replica.machine().stats());
+    }
+
+    @Override
+    public void close() {
+        service.close();
+    }
+}

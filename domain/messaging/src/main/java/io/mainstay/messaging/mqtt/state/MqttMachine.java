@@ -1,0 +1,259 @@
+package io.mainstay.messaging.mqtt.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.SmallMachine;
+import io.mainstay.messaging.mqtt.command.BatchReply;
+import io.mainstay.messaging.mqtt.command.ChangeResult;
+import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
+import io.mainstay.messaging.mqtt.command.StoredSubscription;
+import io.mainstay.messaging.mqtt.command.VhostId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// The state machine of MQTT sessions, wills, retained messages and the outbox. It applies each batch of a node once and in order.
+///
+/// Queries run on the apply thread. Other threads may only call [#stats] and [#setListener].
+public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
+    private static final int MAX_EXPIRED_PER_COMMAND = 10_000;
+
+    /// Ids jump to the time shifted by this at each new lease, so they do not repeat after a restore.
+    private static final int ID_TIME_SHIFT = 12;
+
+    /// Receives the effects of commands at the leader, on the apply thread.
+    public interface Listener {
+        void onOutboxChanged();
+
+        /// The node has connections to close.
+        void onEvicted(int node);
+
+        void onQueueReleased(VhostId vhost, String queue);
+    }
+
+    /// @param limitBytes 0 until the first client connects
+    /// @param leases the commands that would end the leases with connections
+    public record Stats(
+            int sessions,
+            int retainedMessages,
+            long sessionBytes,
+            long retainedBytes,
+            long outboxBytes,
+            long stagedBytes,
+            long limitBytes,
+            long nextDeadlineMs,
+            List<MqttCommand.ExpireLease> leases) {}
+
+    public record SessionName(VhostId vhost, String clientId) {}
+
+    /// @param lastId all subscriptions that are made later have higher ids
+    public record SessionContents(
+            long id,
+            long lastId,
+            List<StoredSubscription> subscriptions,
+            List<StagedDelivery> staged) {}
+
+    /// The part of the outbox after some sequence, up to `lastSequence`.
+    public record OutboxTail(
+            long publisher,
+            long lastSequence,
+            List<MqttOutbox.Entry> entries,
+            List<Long> rejected) {}
+
+    private MqttState state = new MqttState();
+    private boolean hasChanged;
+    private volatile Stats stats = computeStats();
+    private volatile @Nullable Listener listener;
+
+    public void setListener(@Nullable Listener newListener) {
+        listener = newListener;
+    }
+
+    public Stats stats() {
+        return stats;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.MQTT;
+    }
+
+    @Override
+    public MqttCommand decode(int version, ByteBuffer command) {
+        return MqttCommandCodec.decode(version, command);
+    }
+
+    @Override
+    public Applied<BatchReply> apply(long offset, long timeMs, MqttCommand command) {
+        hasChanged = true;
+        state.timeMs = timeMs;
+        long outboxBytes = state.outbox.bytes();
+        List<Integer> notified = nodesWithEvictions();
+        BatchReply reply = BatchReply.EMPTY;
+        switch (command) {
+            case MqttCommand.Batch batch -> reply = applyBatch(batch);
+            case MqttCommand.ExpireLease expire -> {
+                if (state.leases.get(expire.node()) instanceof NodeLease lease
+                        && lease.id == expire.lease()
+                        && lease.lastNumber == expire.number()) {
+                    state.endLease(expire.node());
+                }
+            }
+            case MqttCommand.ExpireDue() -> state.expire(MAX_EXPIRED_PER_COMMAND);
+            case MqttCommand.Forwarded forwarded -> state.outbox.remove(forwarded);
+            case MqttCommand.DropVhost(VhostId vhost) -> state.drop(vhost);
+            case MqttCommand.ClearClaims() -> state.claims.clear();
+        }
+        List<Runnable> effects = new ArrayList<>();
+        if (state.outbox.bytes() > outboxBytes) {
+            effects.add(effect(Listener::onOutboxChanged));
+        }
+        for (int node : nodesWithEvictions()) {
+            if (!notified.contains(node)) {
+                effects.add(effect(leader -> leader.onEvicted(node)));
+            }
+        }
+        state.releasedQueues.forEach(
+                queue ->
+                        effects.add(
+                                effect(
+                                        leader ->
+                                                leader.onQueueReleased(
+                                                        queue.vhost(), queue.name()))));
+        state.releasedQueues.clear();
+        return new Applied<>(reply, effects);
+    }
+
+    private Runnable effect(Consumer<Listener> call) {
+        return () -> Optional.ofNullable(listener).ifPresent(call);
+    }
+
+    private List<Integer> nodesWithEvictions() {
+        return state.leases.entrySet().stream()
+                .filter(each -> !each.getValue().evicted.isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private BatchReply applyBatch(MqttCommand.Batch batch) {
+        NodeLease lease = state.leases.get(batch.node());
+        if (lease == null || lease.id != batch.lease()) {
+            if (batch.number() != 1) {
+                return BatchReply.FENCED;
+            }
+            lease = beginLease(batch);
+        }
+        if (batch.number() != lease.lastNumber + 1) {
+            return batch.number() == lease.lastNumber ? lease.lastReply : BatchReply.FENCED;
+        }
+        state.limitBytes = batch.limitBytes();
+        var applier = new SessionChangeApplier(state, batch.node(), lease);
+        List<ChangeResult> results = batch.operations().stream().map(applier::apply).toList();
+        lease.lastNumber = batch.number();
+        lease.lastReply = new BatchReply(false, results, List.copyOf(lease.evicted));
+        lease.evicted.clear();
+        return lease.lastReply;
+    }
+
+    private NodeLease beginLease(MqttCommand.Batch batch) {
+        state.lastId = Math.max(state.lastId, state.timeMs << ID_TIME_SHIFT);
+        if (state.publisher == 0) {
+            state.publisher = batch.lease();
+        }
+        state.endLease(batch.node());
+        NodeLease lease = new NodeLease(batch.lease());
+        state.leases.put(batch.node(), lease);
+        return lease;
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        if (hasChanged) {
+            hasChanged = false;
+            stats = computeStats();
+        }
+    }
+
+    private Stats computeStats() {
+        List<MqttCommand.ExpireLease> leases = new ArrayList<>();
+        state.leases.forEach(
+                (node, lease) -> {
+                    if (!lease.sessionsByConnection.isEmpty()) {
+                        leases.add(new MqttCommand.ExpireLease(node, lease.id, lease.lastNumber));
+                    }
+                });
+        return new Stats(
+                state.sessions.size(),
+                state.retained.size(),
+                state.sessionBytes(),
+                state.retained.bytes(),
+                state.outbox.bytes(),
+                state.stagedBytes(),
+                state.limitBytes,
+                state.nextDeadlineMs(),
+                leases);
+    }
+
+    /// Returns the contents of a session, with the id 0 if there is none.
+    public SessionContents session(SessionName name) {
+        StoredSession session = state.sessions.get(new VhostKey(name.vhost, name.clientId));
+        return session == null
+                ? new SessionContents(0, state.lastId, List.of(), List.of())
+                : new SessionContents(
+                        session.id,
+                        state.lastId,
+                        List.copyOf(session.subscriptions()),
+                        List.copyOf(session.staged()));
+    }
+
+    public RetainedStore.Page retained(RetainedStore.PageRequest request) {
+        return state.retained.page(request);
+    }
+
+    public OutboxTail outboxAfter(long sequence) {
+        return new OutboxTail(
+                state.publisher,
+                state.lastId,
+                state.outbox.after(sequence),
+                state.outbox.rejectedAfter(sequence));
+    }
+
+    /// Returns those of the ids that belong to no session or shared subscription.
+    public Set<Long> endedOwners(Set<Long> owners) {
+        Set<Long> ended = new TreeSet<>(owners);
+        if (!ended.isEmpty()) {
+            state.forEachOwner(ended::remove);
+        }
+        return ended;
+    }
+
+    public Set<VhostId> vhosts() {
+        Set<VhostId> vhosts = new TreeSet<>();
+        VhostKey.collectVhosts(state.sessions, vhosts);
+        state.retained.collectVhosts(vhosts);
+        return vhosts;
+    }
+
+    @Override
+    protected void write(FieldWriter out, Runnable endOfItem) {
+        state.write(out, endOfItem);
+    }
+
+    @Override
+    protected void read(FieldReader in) {
+        state = new MqttState();
+        state.read(in);
+        hasChanged = true;
+    }
+}

@@ -1,0 +1,146 @@
+package io.mainstay.messaging.mqtt.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.messaging.message.MqttApplicationMessage;
+import io.mainstay.messaging.mqtt.command.MqttFields;
+import io.mainstay.messaging.mqtt.command.SessionChange;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
+import io.mainstay.messaging.mqtt.command.StoredSubscription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+
+/// The state of one client id.
+final class StoredSession {
+    static final int OFFLINE = -1;
+    static final int PACKET_ID_BYTES = 80;
+
+    final VhostKey key;
+    final long id;
+    String user = "";
+    long expiryMs;
+    SessionChange.@Nullable Will will;
+
+    /// The node of the connection, or [#OFFLINE].
+    int node = OFFLINE;
+
+    long connection;
+    long disconnectedMs;
+
+    /// The outbox sequences of the client's QoS 2 messages that await a PUBREL, by packet id.
+    final TreeMap<Integer, Long> incoming = new TreeMap<>();
+
+    private final TreeMap<String, StoredSubscription> subscriptions = new TreeMap<>();
+    private int subscriptionBytes;
+
+    /// In the order of sending. The connection's send window keeps it short.
+    private final ArrayList<StagedDelivery> staged = new ArrayList<>();
+
+    private int stagedBytes;
+
+    StoredSession(VhostKey key, long id) {
+        this.key = key;
+        this.id = id;
+    }
+
+    /// Returns when an offline session publishes its will or expires.
+    long deadlineMs() {
+        return disconnectedMs + (will == null ? expiryMs : Math.min(expiryMs, will.delayMs()));
+    }
+
+    /// Estimates the heap without the staged deliveries.
+    long bytes() {
+        return 400L
+                + MqttApplicationMessage.weightOf(key.name())
+                + subscriptionBytes
+                + (long) incoming.size() * PACKET_ID_BYTES
+                + (will == null ? 0 : will.message().weight());
+    }
+
+    int stagedBytes() {
+        return stagedBytes;
+    }
+
+    Collection<StoredSubscription> subscriptions() {
+        return subscriptions.values();
+    }
+
+    @Nullable StoredSubscription subscription(String filter) {
+        return subscriptions.get(filter);
+    }
+
+    void put(StoredSubscription subscription) {
+        if (subscriptions.put(subscription.filter(), subscription) == null) {
+            subscriptionBytes += bytesOf(subscription.filter());
+        }
+    }
+
+    boolean remove(String filter) {
+        boolean existed = subscriptions.remove(filter) != null;
+        subscriptionBytes -= existed ? bytesOf(filter) : 0;
+        return existed;
+    }
+
+    private static int bytesOf(String filter) {
+        return 80 + MqttApplicationMessage.weightOf(filter);
+    }
+
+    void setRetainedAfter(String filter, @Nullable String topic) {
+        subscriptions.computeIfPresent(filter, (_, old) -> old.with(old.id(), topic));
+    }
+
+    List<StagedDelivery> staged() {
+        return staged;
+    }
+
+    void stage(StagedDelivery delivery) {
+        staged.add(delivery);
+        stagedBytes += delivery.weight();
+    }
+
+    boolean unstage(int packetId) {
+        for (int i = 0; i < staged.size(); i++) {
+            if (staged.get(i).packetId() == packetId) {
+                stagedBytes -= staged.remove(i).weight();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void write(FieldWriter out) {
+        key.write(out)
+                .number(id)
+                .text(user)
+                .number(expiryMs)
+                .number(node)
+                .number(connection)
+                .number(disconnectedMs);
+        MqttFields.writeWill(out, will);
+        MqttFields.writeList(out, subscriptions.values(), MqttFields::writeSubscription);
+        MqttFields.writeList(out, staged, MqttFields::writeDelivery);
+        out.number(incoming.size());
+        incoming.forEach((packetId, sequence) -> out.number(packetId).number(sequence));
+    }
+
+    static StoredSession read(FieldReader in) {
+        StoredSession session = new StoredSession(VhostKey.read(in), in.number());
+        session.user = in.text();
+        session.expiryMs = in.number();
+        session.node = (int) in.number();
+        session.connection = in.number();
+        session.disconnectedMs = in.number();
+        session.will = MqttFields.readWill(in);
+        MqttFields.readList(in, MqttFields::readSubscription).forEach(session::put);
+        MqttFields.readList(in, MqttFields::readDelivery).forEach(session::stage);
+        for (int left = in.count(1); left > 0; left--) {
+            session.incoming.put((int) in.number(), in.number());
+        }
+        return session;
+    }
+}

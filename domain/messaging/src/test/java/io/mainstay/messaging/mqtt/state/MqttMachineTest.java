@@ -1,0 +1,153 @@
+package io.mainstay.messaging.mqtt.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.messaging.message.MqttApplicationMessage;
+import io.mainstay.messaging.mqtt.command.BatchReply;
+import io.mainstay.messaging.mqtt.command.ChangeResult;
+import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
+import io.mainstay.messaging.mqtt.command.SessionChange;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
+import io.mainstay.messaging.mqtt.command.StoredSubscription;
+import io.mainstay.messaging.mqtt.command.VhostId;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Applies random commands to two machines, one of which is restored from a snapshot after each.
+class MqttMachineTest {
+    private static final long LIMIT_BYTES = 4_000;
+
+    private final Random random = new Random(1);
+    private final MqttMachine machine = new MqttMachine();
+    private final MqttMachine restored = new MqttMachine();
+    private long timeMs;
+
+    private BatchReply apply(MqttCommand command) {
+        timeMs += 10;
+        BatchReply reply = machine.apply(0, timeMs, command).reply();
+        assertThat(
+                        restored.apply(
+                                        0,
+                                        timeMs,
+                                        restored.decode(
+                                                MqttCommandCodec.LEVEL,
+                                                MqttCommandCodec.encode(command)))
+                                .reply())
+                .isEqualTo(reply);
+        ByteBuffer snapshot = ByteBuffer.allocate(1 << 16);
+        restored.snapshot(snapshot::put);
+        restored.restore(1, snapshot.flip());
+        machine.publish(0);
+        restored.publish(0);
+        assertThat(restored.digest()).isEqualTo(machine.digest());
+        assertThat(restored.stats()).isEqualTo(machine.stats());
+        return reply;
+    }
+
+    private MqttApplicationMessage message() {
+        return new MqttApplicationMessage(
+                "t/" + random.nextInt(40),
+                new byte[random.nextInt(5)],
+                random.nextInt(3),
+                random.nextBoolean(),
+                timeMs + random.nextInt(9_000),
+                0,
+                MqttApplicationMessage.Properties.NONE);
+    }
+
+    private SessionChange change() {
+        String filter = List.of("a", "#", "$share/g/a").get(random.nextInt(3));
+        int packetId = random.nextInt(3);
+        return switch (random.nextInt(10)) {
+            case 0, 1 ->
+                    new SessionChange.Connect(
+                            new VhostId("/", random.nextInt(2)),
+                            "c" + random.nextInt(3),
+                            "u" + random.nextInt(2),
+                            random.nextBoolean(),
+                            random.nextInt(4) == 0,
+                            300L * random.nextInt(3),
+                            random.nextBoolean()
+                                    ? null
+                                    : new SessionChange.Will(
+                                            message(), 200L * random.nextInt(3), -1));
+            case 2 -> new SessionChange.Disconnect(300L * random.nextInt(3));
+            case 3 ->
+                    new SessionChange.Subscribe(
+                            new StoredSubscription(
+                                    filter, random.nextInt(3), false, false, 0, 0, ""));
+            case 4 -> new SessionChange.Unsubscribe(filter);
+            case 5 ->
+                    new SessionChange.Publish(
+                            List.of(new SessionChange.Incoming(packetId, message())));
+            case 6 -> new SessionChange.ReleaseIncoming(packetId);
+            case 7 ->
+                    new SessionChange.Stage(
+                            List.of(
+                                    new SessionChange.Outgoing(
+                                            new StagedDelivery(packetId, message(), List.of()),
+                                            new SessionChange.FromRetained(filter))));
+            case 8 -> new SessionChange.ReleaseOutgoing(packetId);
+            default -> new SessionChange.CompleteOutgoing(packetId);
+        };
+    }
+
+    private void forwardAll() {
+        apply(
+                new MqttCommand.Forwarded(
+                        machine.outboxAfter(0).entries().stream()
+                                .map(MqttOutbox.Entry::sequence)
+                                .toList(),
+                        List.of()));
+    }
+
+    @Test
+    void snapshotsAndRepeatedBatchesChangeNothingAndAllMemoryIsReturned() {
+        Set<ChangeResult.Status> seen = new HashSet<>();
+        int batches = 400;
+        for (int number = 1; number <= batches; number++) {
+            var batch =
+                    new MqttCommand.Batch(
+                            1,
+                            7,
+                            number,
+                            LIMIT_BYTES,
+                            Stream.generate(
+                                            () ->
+                                                    new MqttCommand.Operation(
+                                                            random.nextInt(5), change()))
+                                    .limit(8)
+                                    .toList());
+            BatchReply reply = apply(batch);
+            reply.results().forEach(result -> seen.add(result.status()));
+            long digest = machine.digest();
+            assertThat(apply(batch)).isEqualTo(reply);
+            apply(new MqttCommand.ExpireLease(1, 7, number - 1));
+            assertThat(machine.digest()).isEqualTo(digest);
+            if (number % 10 == 0) {
+                apply(new MqttCommand.ExpireDue());
+                forwardAll();
+            }
+        }
+        assertThat(seen).containsExactlyInAnyOrder(ChangeResult.Status.values());
+        apply(new MqttCommand.ExpireLease(1, 7, batches));
+        assertThat(
+                        apply(new MqttCommand.Batch(1, 7, batches + 1, LIMIT_BYTES, List.of()))
+                                .isFenced())
+                .isTrue();
+        machine.vhosts().forEach(vhost -> apply(new MqttCommand.DropVhost(vhost)));
+        forwardAll();
+        assertThat(machine.stats())
+                .isEqualTo(
+                        new MqttMachine.Stats(
+                                0, 0, 0, 0, 0, 0, LIMIT_BYTES, Long.MAX_VALUE, List.of()));
+    }
+}

@@ -1,0 +1,161 @@
+package io.mainstay.it.access;
+
+import static io.mainstay.it.access.SecuredNode.PASSWORD;
+import static io.mainstay.it.access.SecuredNode.ROOT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.testkit.RawMqttClient;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// Tests MQTT's logins, topic permissions and the isolation of virtual hosts.
+@Timeout(120)
+class MqttLoginTest {
+    private static final String NEW = "CONNACK 0000";
+
+    @AutoClose private static SecuredNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path home) throws Exception {
+        node = new SecuredNode(home, Map.of());
+        node.permit(ROOT);
+    }
+
+    private static RawMqttClient as(String user) throws IOException {
+        return new RawMqttClient(node.port("mqtt"), 5).user(user, PASSWORD);
+    }
+
+    private static void createDevice(String user) throws Exception {
+        node.createUser(user, "SERVICE");
+        node.asRoot(
+                "rabbitmq",
+                "PUT",
+                "/api/permissions/%2F/" + user,
+                "{'configure':'^mqtt-subscription-','write':'^(mqtt-subscription-|amq.topic)','read':'^(mqtt-subscription-|amq.topic)'}");
+        permitTopics(user, "^{username}[.]");
+    }
+
+    private static void permitTopics(String user, String pattern) throws Exception {
+        node.asRoot(
+                "rabbitmq",
+                "PUT",
+                "/api/topic-permissions/%2F/" + user,
+                "{'exchange':'amq.topic','write':'%s','read':'%s'}".formatted(pattern, pattern));
+    }
+
+    @Test
+    void loginNeedsThePassword() throws Exception {
+        try (var anonymous = new RawMqttClient(node.port("mqtt"), 4);
+                var wrong = as(ROOT).user(ROOT, "wrong");
+                var elsewhere = as("missing:" + ROOT)) {
+            assertThat(List.of(anonymous.resume("a"), wrong.resume("a"), elsewhere.resume("a")))
+                    .containsExactly("CONNACK 0004", "CONNACK 0086", "CONNACK 0087");
+        }
+    }
+
+    @Test
+    void deviceIsConfinedToItsTopicsAndSessions() throws Exception {
+        createDevice("lamp");
+        try (var root = as(ROOT);
+                var thief = as("lamp");
+                var liar = as("lamp").will("door/x", "m", 0, false);
+                var lamp = as("lamp")) {
+            assertThat(
+                            List.of(
+                                    root.resume("door"),
+                                    thief.resume("door"),
+                                    liar.resume("lamp"),
+                                    lamp.resume("lamp")))
+                    .containsExactly(NEW, "CONNACK 0087", "CONNACK 0087", NEW);
+            for (String filter :
+                    List.of(
+                            "#",
+                            "+/x",
+                            "door/x",
+                            "lamp.x",
+                            "$share/lamp/door/x",
+                            "$share/g/lamp/x")) {
+                assertThat(List.of(lamp.subscribe(filter, 0), lamp.subscribe(filter, 1)))
+                        .as(filter)
+                        .containsOnly("SUBACK 87");
+            }
+            root.subscribe("door/#", 0);
+            assertThat(lamp.subscribe("lamp/in/#", 1)).isEqualTo("SUBACK 01");
+            // A user property named CC must not route the message.
+            assertThat(lamp.with("26 00024343 0004646f6f72").publish("lamp/out", "m", 1, false))
+                    .isEqualTo("PUBACK 10");
+            assertThat(
+                            List.of(
+                                    lamp.publish("door/x", "m", 1, false),
+                                    lamp.publish("door/x", "m", 1, true),
+                                    lamp.publish("door/x", "m", 2, false)))
+                    .containsExactly("PUBACK 87", "PUBACK 87", "PUBREC 87");
+            lamp.publish("door/x", "m", 0, false);
+            assertThat(lamp.next()).isEqualTo("DISCONNECT 87");
+        }
+    }
+
+    @Test
+    void revokedPermissionEndsSubscriptionsAndWills() throws Exception {
+        createDevice("fan");
+        try (var root = as(ROOT);
+                var fan = as("fan").will("fan/will", "m", 1, true);
+                var again = as("fan")) {
+            root.connect("", true);
+            fan.resume("fan");
+            fan.subscribe("fan/old", 1);
+            fan.subscribe("fan/kept", 1);
+            permitTopics("fan", "^fan.kept");
+            assertThat(List.of(fan.next(), fan.next())).containsExactly("DISCONNECT 87", "CLOSED");
+            root.publish("fan/old", "m", 1, false);
+            root.publish("fan/kept", "m", 1, true);
+            assertThat(List.of(again.resume("fan"), again.next()))
+                    .containsExactly("CONNACK 0100", "PUBLISH fan/kept m q1");
+            assertThat(
+                            List.of(
+                                    root.subscribe("fan/will", 0),
+                                    root.subscribe("fan/kept", 0),
+                                    root.next()))
+                    .endsWith("PUBLISH fan/kept m q0 retain");
+            node.deleteUser("fan");
+            assertThat(again.next()).startsWith("DISCONNECT");
+        }
+    }
+
+    @Test
+    void virtualHostsAndTheirSuccessorsShareNothing() throws Exception {
+        node.createTeamUser("shop", "SERVICE", "team-a");
+        try (var root = as(ROOT)) {
+            root.resume("same");
+            root.publish("a", "default", 1, true);
+            for (String topic : List.of("b", "c")) {
+                node.asRoot("rabbitmq", "PUT", "/api/vhosts/team-a", "{}");
+                node.asRoot(
+                        "rabbitmq",
+                        "PUT",
+                        "/api/permissions/team-a/shop",
+                        "{'configure':'.*','write':'.*','read':'.*'}");
+                try (var shop = as("shop");
+                        var outside = as("/:shop")) {
+                    assertThat(List.of(shop.resume("same"), outside.resume("x")))
+                            .containsExactly(NEW, "CONNACK 0087");
+                    shop.publish(topic, "m", 1, true);
+                    assertThat(List.of(shop.subscribe("#", 0), shop.next()))
+                            .endsWith("PUBLISH " + topic + " m q0 retain");
+                    node.asRoot("rabbitmq", "DELETE", "/api/vhosts/team-a", "");
+                    assertThat(shop.next()).startsWith("DISCONNECT");
+                }
+            }
+        }
+    }
+}
