@@ -2,6 +2,7 @@ package io.mainstay.messaging.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
@@ -98,6 +99,22 @@ class TopicStreamConsumerTest {
         assertThat(subscriber.delivered).containsExactly(19L);
     }
 
+    @Test
+    void drainEndsWithTheCreditOrAtTheEndOfThePartition() {
+        Subscriber browser =
+                new Subscriber(
+                        new StreamOffset.First(),
+                        CompletableFuture.completedFuture(null),
+                        new ConsumerOptions(true, "absent IS NULL", false, true));
+        List<Integer> deliveredAtDrain = new ArrayList<>();
+        for (int credit : List.of(3, 100)) {
+            browser.consumer.setCredit(
+                    credit, () -> deliveredAtDrain.add(browser.delivered.size()));
+            runTasks();
+        }
+        assertThat(deliveredAtDrain).containsExactly(3, RECORDS);
+    }
+
     private void runTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
@@ -118,6 +135,11 @@ class TopicStreamConsumerTest {
         }
 
         Subscriber(StreamOffset from, CompletableFuture<Void> offsetsKnown) {
+            this(from, offsetsKnown, ConsumerOptions.NONE);
+        }
+
+        Subscriber(
+                StreamOffset from, CompletableFuture<Void> offsetsKnown, ConsumerOptions options) {
             this.offsetsKnown = offsetsKnown;
             QueueView stream =
                     new QueueView(
@@ -138,7 +160,7 @@ class TopicStreamConsumerTest {
                             this,
                             budget,
                             new TopicBackedStream(stream, "t", 0),
-                            new ConsumerSpec("c", false, false, 1, 0, null, from),
+                            new ConsumerSpec("c", false, false, 1, 0, null, from, options),
                             this,
                             tasks::add);
             consumer.start();

@@ -378,8 +378,9 @@ final class ServedSession {
             QueueView queue = backend.queue(item.queue());
             ServedConsumer consumer = consumers.get(item.consumer());
             QueueConsumer owner = consumer == null ? null : consumer.consumer();
-            // Skip settlements for a queue or consumer that no longer exists.
-            if (queue != null && (item.consumer() == 0 || owner != null)) {
+            // Skip settlements for a queue or consumer that no longer exists. On a JMS queue,
+            // an ack without an owner aborts the transaction.
+            if (queue != null && (item.consumer() == 0 || owner != null || queue.isJms())) {
                 settles.add(
                         new Transaction.PendingSettlement(
                                 queue, owner, item.sequence(), item.settlement()));
