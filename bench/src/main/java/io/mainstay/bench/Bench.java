@@ -1,6 +1,7 @@
 package io.mainstay.bench;
 
 import io.mainstay.bench.amqp.AmqpBench;
+import io.mainstay.bench.amqp.ProtocolBench;
 import io.mainstay.bench.coordination.CoordinationBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
@@ -37,6 +38,7 @@ import java.util.Optional;
             ThreadsBench.class,
             HeartbeatScaleBench.class,
             AmqpBench.class,
+            ProtocolBench.class,
             CoordinationBench.class,
             GatewayBench.class,
             NacosBench.class,
