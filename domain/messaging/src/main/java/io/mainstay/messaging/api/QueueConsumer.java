@@ -12,6 +12,11 @@ public interface QueueConsumer {
 
     QueueView queue();
 
+    /// Whether a queue's consumer has any [ConsumerOptions]. Any thread.
+    default boolean hasOptions() {
+        return false;
+    }
+
     /// The next offset to deliver to a stream consumer; -1 for other consumers, and until the
     /// subscription is established. May be called from any thread, and may be slightly stale.
     long nextOffset();

@@ -243,6 +243,11 @@ public interface QueueSession extends AutoCloseable {
                 QueueView queue,
                 @Nullable QueueConsumer consumer,
                 long sequence,
-                Settlement settlement) {}
+                Settlement settlement) {
+            /// Whether a rejected publish aborts the settlement. In AMQP 0-9-1 it does not.
+            public boolean isAllOrNothing() {
+                return queue.isJms() || (consumer != null && consumer.hasOptions());
+            }
+        }
     }
 }

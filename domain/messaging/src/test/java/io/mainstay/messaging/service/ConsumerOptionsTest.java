@@ -16,6 +16,7 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
+import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange;
@@ -169,6 +170,31 @@ class ConsumerOptionsTest {
         Receiver receiver = new Receiver(queue, "", false);
         assertThat(await().until(() -> receiver.drain(9), found -> !found.isEmpty()))
                 .containsExactly(2);
+    }
+
+    @Test
+    void fullTargetAbortsTheWholeTransaction() throws Exception {
+        QueueView input = fill(node.declare("input"), 1, _ -> FieldTable.EMPTY);
+        QueueView output =
+                node.declare(
+                        "output", table("x-max-length", 1).with("x-overflow", "reject-publish"));
+        Receiver receiver = new Receiver(input, "", false);
+        receiver.drain(1);
+        var publish =
+                new Transaction.PendingPublish(
+                        new ComposedMessage(
+                                "", "output", MessageProperties.NONE, new byte[4], -1, null),
+                        List.of(output));
+        var ack = new Transaction.PendingSettlement(input, receiver.consumer, 0, Settlement.ACK);
+        boolean committed =
+                this.<Boolean>call(
+                        done ->
+                                session.commit(
+                                        new Transaction(List.of(publish, publish), List.of(ack)),
+                                        done));
+        assertThat(committed).isFalse();
+        assertThat(receiver.drain(1)).containsExactly(0);
+        assertThat(new Receiver(output, "", false).drain(9)).isEmpty();
     }
 
     private TopologyOutcome bind(QueueView queue, FieldTable arguments) throws Exception {

@@ -161,6 +161,11 @@ final class ConsumerHandle implements QueueConsumer {
     }
 
     @Override
+    public boolean hasOptions() {
+        return state.hasOptions();
+    }
+
+    @Override
     public long nextOffset() {
         return state.nextOffset;
     }

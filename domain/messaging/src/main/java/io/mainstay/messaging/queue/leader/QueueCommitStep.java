@@ -101,7 +101,7 @@ final class QueueCommitStep {
             prefix.add(numbered);
         }
         long bytes = encodedBytes(messages, commands);
-        if (involvesJmsQueue()) {
+        if (isAllOrNothing()) {
             prefix.add(new QueueCommand.Guard(ownsAcked, neededSpace()));
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
@@ -130,7 +130,7 @@ final class QueueCommitStep {
     }
 
     /// Other transactions behave like RabbitMQ's, which apply what they can.
-    private boolean involvesJmsQueue() {
+    private boolean isAllOrNothing() {
         for (TargetedMessage message : messages) {
             for (int i = 0; i < message.targets().length; i += 2) {
                 AbstractLeaderQueue queue = dispatcher.queue(message.targets()[i]);
@@ -139,7 +139,7 @@ final class QueueCommitStep {
                 }
             }
         }
-        return settles.stream().anyMatch(item -> item.queue().isJms());
+        return settles.stream().anyMatch(PendingSettlement::isAllOrNothing);
     }
 
     /// Returns [QueueCommand.Guard#space] for the target queues that reject publishes when full.

@@ -184,6 +184,11 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     }
 
     @Override
+    public boolean hasOptions() {
+        return !spec.options().isNone();
+    }
+
+    @Override
     public long nextOffset() {
         return delegate.nextOffset();
     }

@@ -254,6 +254,11 @@ final class RemoteConsumer implements QueueConsumer {
     }
 
     @Override
+    public boolean hasOptions() {
+        return !spec.options().isNone();
+    }
+
+    @Override
     public long nextOffset() {
         return nextOffset;
     }
@@ -347,7 +352,7 @@ final class RemoteConsumer implements QueueConsumer {
             channel.send(
                     new SessionRequest.Settle(
                             number,
-                            spec.options().isNone() ? Settlement.REQUEUE : Settlement.RELEASE,
+                            hasOptions() ? Settlement.RELEASE : Settlement.REQUEUE,
                             ranges));
         }
         buffered.clear();

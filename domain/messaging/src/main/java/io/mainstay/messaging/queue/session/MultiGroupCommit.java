@@ -33,6 +33,8 @@ final class MultiGroupCommit {
     /// Set if a step failed or a full queue rejected a message.
     private final AtomicBoolean failed = new AtomicBoolean();
 
+    private final boolean isAllOrNothing;
+
     private static final class Step {
         final List<TargetedMessage> messages;
         final List<Transaction.PendingSettlement> settles;
@@ -66,6 +68,9 @@ final class MultiGroupCommit {
         this.leaders = leaders;
         this.eventLoop = eventLoop;
         this.done = done;
+        this.isAllOrNothing =
+                transaction.settlements().stream()
+                        .anyMatch(Transaction.PendingSettlement::isAllOrNothing);
         for (Transaction.PendingPublish item : transaction.publishes()) {
             PublishTargets.split(item.message(), item.targets()).forEach(this::add);
         }
@@ -123,7 +128,7 @@ final class MultiGroupCommit {
         run(
                 storing,
                 stored -> {
-                    if (stored) {
+                    if (stored && !(isAllOrNothing && failed.get())) {
                         run(settling, settled -> done.accept(settled && !failed.get()));
                     } else {
                         done.accept(false);
