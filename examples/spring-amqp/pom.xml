@@ -28,6 +28,7 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
+    <!-- From Spring Boot 4.2 on, this is spring-boot-starter-rabbitmq. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-amqp</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jackson</artifactId></dependency>
   </dependencies>

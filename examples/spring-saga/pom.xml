@@ -29,6 +29,7 @@
   </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions-spring</artifactId></dependency>
+    <!-- From Spring Boot 4.2 on, this is spring-boot-starter-rabbitmq. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-amqp</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>

@@ -10,6 +10,9 @@ import com.rabbitmq.client.Delivery;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
+import org.apache.qpid.protonj2.client.Client;
+import org.apache.qpid.protonj2.client.Message;
+import org.apache.qpid.protonj2.client.Sender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,9 +52,10 @@ class FullDiskTest {
                 free > HEADROOM_BYTES + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
         Path ballast = directory.resolve("ballast");
         try (NodeProcess node =
-                NodeProcess.start(
-                        directory.resolve("node"),
-                        "disk.watermark-bytes=" + (free - HEADROOM_BYTES))) {
+                        NodeProcess.start(
+                                directory.resolve("node"),
+                                "disk.watermark-bytes=" + (free - HEADROOM_BYTES));
+                Client amqp10 = Client.create()) {
             BrokerFixture broker = BrokerFixture.of(node);
             // These connections are left to die with the node. The node does not read a blocked
             // connection, so closing it would hang.
@@ -69,10 +73,20 @@ class FullDiskTest {
             }
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
 
+            Sender sender =
+                    amqp10.connect("127.0.0.1", node.amqpPort())
+                            .openSender("/exchanges/amq.fanout");
+            Conditions.Condition hasCredit = () -> sender.trySend(Message.create("m")) != null;
+            Conditions.await("link credit", ALARM_TIMEOUT, hasCredit);
+
             write(ballast);
             Conditions.await(
                     "the publisher to be blocked", ALARM_TIMEOUT, () -> !notifications.isEmpty());
             assertThat(notifications.getFirst()).contains("low on disk");
+            Conditions.await(
+                    "revoked link credit",
+                    ALARM_TIMEOUT,
+                    () -> sender.trySend(Message.create("m")) == null);
             AmqpTestContext.send(publisher, QUEUE, "late");
 
             Channel consumer = consuming.createChannel();
@@ -88,6 +102,7 @@ class FullDiskTest {
             Conditions.await(
                     "the publisher to go on", ALARM_TIMEOUT, () -> notifications.size() > 1);
             assertThat(notifications.get(1)).isEqualTo("unblocked");
+            Conditions.await("new link credit", ALARM_TIMEOUT, hasCredit);
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             assertThat(inbox.nextText()).isEqualTo("late");
 

@@ -70,7 +70,7 @@ abstract class Amqp10FrameCases {
 
     @BeforeEach
     void attach() throws Exception {
-        client = RawAmqp10Client.open(port(), WINDOW);
+        client = RawAmqp10Client.open(port(), 0);
         attachSender(PUBLISHER, new Target().setAddress(queue));
         attachSender(COORDINATOR, new Coordinator());
         attachConsumer();
@@ -277,6 +277,13 @@ abstract class Amqp10FrameCases {
             beforeLogin.readHeader();
             beforeLogin.expect(SaslMechanisms.class);
             assertThat(beforeLogin.expect(SaslOutcome.class).getCode()).isEqualTo(SaslCode.AUTH);
+        }
+    }
+
+    @Test
+    void idleConnectionGetsEmptyFrames() throws Exception {
+        try (RawAmqp10Client idle = RawAmqp10Client.open(port(), 400)) {
+            assertThat(idle.readHeader()).isEqualTo(0x00000008_02000000L);
         }
     }
 

@@ -79,7 +79,7 @@ class Amqp10Test {
 
     @Test
     void connectionsAreListedWithTheirProtocol() throws Exception {
-        try (RawAmqp10Client _ = RawAmqp10Client.open(node.amqpPort(), 1)) {
+        try (RawAmqp10Client _ = RawAmqp10Client.open(node.amqpPort(), 0)) {
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/messaging/connections").body())
                     .contains("AMQP 1-0");
         }
@@ -87,7 +87,7 @@ class Amqp10Test {
 
     @Test
     void mutatedConversationsCauseNoInternalError() throws Exception {
-        byte[] login = RawAmqp10Client.login(100);
+        byte[] login = RawAmqp10Client.login(0);
         Fuzzer.of(login).run(20, Amqp10Test::converse);
         Binary transaction = new Binary(new byte[Long.BYTES]);
         TransactionalState accepted =

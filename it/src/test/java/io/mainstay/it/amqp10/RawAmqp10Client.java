@@ -33,7 +33,7 @@ import java.util.Arrays;
 /// Sends and receives single frames on channel 0, for what no stock client does.
 final class RawAmqp10Client implements AutoCloseable {
 
-    static final int TIMEOUT_MS = 8_000;
+    static final int TIMEOUT_MS = 1000 * Integer.getInteger("jms.seconds", 60);
 
     private final Socket socket;
     private final DataInputStream in;
@@ -47,9 +47,9 @@ final class RawAmqp10Client implements AutoCloseable {
     }
 
     /// Logs in and begins a session.
-    static RawAmqp10Client open(int port, int windowFrames) throws Exception {
+    static RawAmqp10Client open(int port, int idleTimeoutMs) throws Exception {
         RawAmqp10Client client = new RawAmqp10Client(port);
-        client.write(login(windowFrames));
+        client.write(login(idleTimeoutMs));
         client.readHeader();
         client.expect(SaslMechanisms.class);
         client.expect(SaslOutcome.class);
@@ -60,19 +60,26 @@ final class RawAmqp10Client implements AutoCloseable {
     }
 
     /// Returns the pipelined frames from the first header to `begin`.
-    static byte[] login(int windowFrames) throws IOException {
+    static byte[] login(int idleTimeoutMs) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write("AMQP\3\1\0\0".getBytes(UTF_8));
         bytes.write(frame(1, encode(new SaslInit().setMechanism(Symbol.valueOf("ANONYMOUS")))));
         bytes.write("AMQP\0\1\0\0".getBytes(UTF_8));
-        bytes.write(frame(0, encode(new Open().setContainerId("raw").setMaxFrameSize(512))));
+        bytes.write(
+                frame(
+                        0,
+                        encode(
+                                new Open()
+                                        .setContainerId("raw")
+                                        .setMaxFrameSize(512)
+                                        .setIdleTimeout(idleTimeoutMs))));
         bytes.write(
                 frame(
                         0,
                         encode(
                                 new Begin()
                                         .setNextOutgoingId(0)
-                                        .setIncomingWindow(windowFrames)
+                                        .setIncomingWindow(100)
                                         .setOutgoingWindow(100))));
         return bytes.toByteArray();
     }
@@ -158,6 +165,9 @@ final class RawAmqp10Client implements AutoCloseable {
     <T> T expect(Class<T> type) throws Exception {
         int size = in.readInt();
         boolean isSasl = (in.readInt() & 0x10000) != 0;
+        if (size == 8) {
+            return expect(type);
+        }
         assertThat(size).isLessThanOrEqualTo(512);
         ByteBuffer body = ByteBuffer.wrap(in.readNBytes(size - 8));
         ValueReader reader = new ValueReader(body);

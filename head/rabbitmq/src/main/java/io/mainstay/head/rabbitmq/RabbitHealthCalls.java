@@ -205,7 +205,7 @@ final class RabbitHealthCalls {
     private static String canonicalProtocol(String protocol) {
         String lower = protocol.toLowerCase(Locale.ROOT);
         return switch (lower) {
-            case "amqp091", "amqp0.9.1", "amqp0-9-1", "amqp0_9_1" -> "amqp";
+            case "amqp091", "amqp0.9.1", "amqp0-9-1", "amqp0_9_1", "amqp10", "amqp1.0" -> "amqp";
             case "web-stomp", "web_stomp" -> "http/web-stomp";
             case "web-mqtt", "web_mqtt" -> "http/web-mqtt";
             case "amqps" -> "amqp/ssl";
