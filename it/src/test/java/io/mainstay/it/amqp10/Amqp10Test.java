@@ -22,6 +22,7 @@ import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
 import org.apache.qpid.protonj2.types.transactions.Discharge;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +37,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 
 /// Runs all AMQP 1.0 cases against one node in its own process.
@@ -130,15 +132,16 @@ class Amqp10Test {
                 new AmqpValue<>(new Discharge().setTxnId(transaction))
             },
             {new Detach().setHandle(1).setClosed(true)},
-            {new End()}
+            {new End()},
+            {new Close()}
         };
-        for (Object[] mutated : frames) {
+        for (Object[] mutated : Arrays.copyOf(frames, frames.length - 1)) {
             Fuzzer.of(RawAmqp10Client.encode(mutated))
                     .run(
                             10,
                             body -> {
                                 ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-                                bytes.write(login);
+
                                 for (Object[] frame : frames) {
                                     bytes.write(
                                             RawAmqp10Client.frame(
@@ -147,7 +150,11 @@ class Amqp10Test {
                                                             ? body
                                                             : RawAmqp10Client.encode(frame)));
                                 }
-                                converse(bytes.toByteArray());
+                                try (RawAmqp10Client client =
+                                        RawAmqp10Client.open(node.amqpPort(), 0)) {
+                                    client.write(bytes.toByteArray());
+                                    client.skipToClose();
+                                }
                             });
         }
         Conditions.await(

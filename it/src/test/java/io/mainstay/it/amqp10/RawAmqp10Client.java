@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.message.MessageSections;
+import io.mainstay.head.amqp10.wire.Amqp10Frame;
 import io.mainstay.head.amqp10.wire.ValueReader;
 import io.mainstay.head.amqp10.wire.ValueWriter;
 
@@ -16,6 +17,7 @@ import org.apache.qpid.protonj2.types.security.SaslMechanisms;
 import org.apache.qpid.protonj2.types.security.SaslOutcome;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Begin;
+import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.Flow;
@@ -163,18 +165,31 @@ final class RawAmqp10Client implements AutoCloseable {
 
     /// Reads the next frame, which must have this performative.
     <T> T expect(Class<T> type) throws Exception {
+        Object performative = next(512);
+        assertThat(performative).isInstanceOf(type);
+        return type.cast(performative);
+    }
+
+    /// An `attach` repeats the client's names, so it may be larger than the client allows.
+    void skipToClose() throws Exception {
+        Object performative;
+        do {
+            performative = next(Amqp10Frame.MAX_BYTES);
+        } while (!(performative instanceof Close));
+    }
+
+    private Object next(int maxBytes) throws Exception {
         int size = in.readInt();
         boolean isSasl = (in.readInt() & 0x10000) != 0;
         if (size == 8) {
-            return expect(type);
+            return next(maxBytes);
         }
-        assertThat(size).isLessThanOrEqualTo(512);
+        assertThat(size).isLessThanOrEqualTo(maxBytes);
         ByteBuffer body = ByteBuffer.wrap(in.readNBytes(size - 8));
         ValueReader reader = new ValueReader(body);
         Object performative = isSasl ? reader.readSasl() : reader.read();
         payload = body.position(reader.position()).slice();
-        assertThat(performative).isInstanceOf(type);
-        return type.cast(performative);
+        return performative;
     }
 
     /// Returns the value of the next message, which must fit into one frame.
