@@ -106,10 +106,10 @@ abstract class StompCases {
                 .containsExactlyInAnyOrder(1 + destination, 2 + destination);
         client.call("UNSUBSCRIBE|id:1");
         for (int i = 0; i < 2; i++) {
-            client.call("SEND|destination:" + destination);
+            // RabbitMQ drops a connection that awaits a receipt right after the UNSUBSCRIBE.
+            connect().write("SEND|destination:" + destination, "later");
             assertThat(client.message().header("subscription")).isEqualTo("2");
         }
-        client.call("DISCONNECT");
     }
 
     @ParameterizedTest
@@ -123,9 +123,8 @@ abstract class StompCases {
             client.call("SEND" + queue, body);
             received.add(client.message());
         }
-        client.call("UNSUBSCRIBE|id:1");
         client.call("ACK|id:" + received.get(1).header("ack"));
-        client.call("DISCONNECT");
+        client.close();
         RawStompClient next = connect();
         next.call("SUBSCRIBE|id:1" + queue);
         Frame again = next.message();
@@ -147,7 +146,8 @@ abstract class StompCases {
         assertThat(dead.message().body()).isEqualTo("a");
         client.call("NACK|id:" + client.message().header("ack"));
         assertThat(client.message().body()).isEqualTo("b");
-        client.fail("ACK|id:" + first.header("ack"));
+        client.write("ACK|id:" + first.header("ack"), "");
+        assertThat(client.error().header("message")).isEqualTo("precondition_failed");
     }
 
     @Test
@@ -188,7 +188,7 @@ abstract class StompCases {
         RawStompClient server = connect();
         RawStompClient caller = connect();
         server.call("SUBSCRIBE|id:1|destination:/queue/rpc");
-        caller.call("SEND|destination:/queue/rpc|reply-to:/temp-queue/r");
+        caller.call("SEND|destination:rpc|reply-to:/temp-queue/r");
         String replyTo = server.message().header("reply-to");
         assertThat(replyTo).startsWith("/reply-queue/amq.gen-");
         server.call("SEND|destination:" + replyTo, "pong");
@@ -210,7 +210,7 @@ abstract class StompCases {
     @ValueSource(
             strings = {
                 "SEND",
-                "SEND|destination:plain",
+                "SEND|destination:/unknown/x",
                 "SEND|destination:/queue/",
                 "SEND|destination:/exchange/missing/k",
                 "SEND|destination:/queue/q|message-id:1",

@@ -220,6 +220,21 @@ class StompTest extends StompCases {
     }
 
     @Test
+    void messageCanBeAckedAfterUnsubscribe() throws Exception {
+        RawStompClient client = connect();
+        client.call("SUBSCRIBE|id:1|destination:late|ack:client");
+        client.call("SEND|destination:late", "acked");
+        String ack = client.message().header("ack");
+        client.call("UNSUBSCRIBE|id:1");
+        client.call("ACK|id:" + ack);
+        client.call("SEND|destination:late", "next");
+        client.call("DISCONNECT");
+        RawStompClient next = connect();
+        next.call("SUBSCRIBE|id:1|destination:late");
+        assertThat(next.message().body()).isEqualTo("next");
+    }
+
+    @Test
     void oversizedMessageGetsAnError() throws Exception {
         RawStompClient client = connect();
         client.write("SEND|destination:/queue/q", "x".repeat(2 << 20));

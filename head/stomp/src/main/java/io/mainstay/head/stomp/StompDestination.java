@@ -40,6 +40,10 @@ record StompDestination(Kind kind, String exchange, String key, boolean hasSlash
             Pattern.compile("/(\\*\\*?|[#>])(/|$)|^\\*\\*(/|$)|^\\*/");
 
     static StompDestination parse(String text) throws ClientException {
+        // As in RabbitMQ, a plain name is a queue.
+        if (!text.contains("/")) {
+            return parse(Kind.QUEUE.prefix + text);
+        }
         Kind kind = Kind.of(text);
         if (kind == null || text.equals(kind.prefix) || text.startsWith("/exchange//")) {
             throw StompErrors.invalid(
