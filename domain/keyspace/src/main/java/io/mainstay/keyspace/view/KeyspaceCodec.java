@@ -5,6 +5,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.common.PersistentMap;
 import io.mainstay.keyspace.view.collection.KeyHasher;
 
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /// The snapshot encoding of a keyspace. It holds everything that a reply can depend on, and equal
@@ -71,7 +72,7 @@ public final class KeyspaceCodec {
     }
 
     private static RemovalVersions readRemovals(FieldReader in) {
-        RemovalVersions removals = RemovalVersions.allAt(0);
+        long[] versions = new long[RemovalVersions.BUCKETS];
         int bucket = 0;
         while (bucket < RemovalVersions.BUCKETS) {
             long length = in.number();
@@ -79,12 +80,10 @@ public final class KeyspaceCodec {
             if (length < 1 || length > RemovalVersions.BUCKETS - bucket) {
                 throw new IllegalArgumentException("Invalid run of removal versions: " + length);
             }
-            for (int i = 0; i < length && version != 0; i++) {
-                removals = removals.with(bucket + i, version);
-            }
+            Arrays.fill(versions, bucket, bucket + (int) length, version);
             bucket += (int) length;
         }
-        return removals;
+        return RemovalVersions.of(versions);
     }
 
     private static void writeScripts(

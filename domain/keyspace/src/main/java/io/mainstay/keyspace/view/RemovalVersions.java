@@ -29,6 +29,16 @@ public final class RemovalVersions {
         return new RemovalVersions(top);
     }
 
+    /// Returns a table with the given version for each bucket.
+    static RemovalVersions of(long[] buckets) {
+        long[][][] top = new long[WIDTH][WIDTH][];
+        for (int leaf = 0; leaf < WIDTH * WIDTH; leaf++) {
+            top[leaf / WIDTH][leaf % WIDTH] =
+                    Arrays.copyOfRange(buckets, leaf * WIDTH, (leaf + 1) * WIDTH);
+        }
+        return new RemovalVersions(top);
+    }
+
     public static int bucketOf(String namespace, int database, int keyHash) {
         return (keyHash + namespace.hashCode() * 31 + database) & (BUCKETS - 1);
     }
