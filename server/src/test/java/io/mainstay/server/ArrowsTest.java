@@ -29,6 +29,7 @@ class ArrowsTest {
             new DependencyRules(
                     new ClassFileImporter()
                             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                            .withImportOption(location -> !location.contains("-tests.jar"))
                             .importPackages("io.mainstay"),
                     "io.mainstay");
 

@@ -1,7 +1,6 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.keyspace.api.Bytes;
-import io.mainstay.keyspace.service.CheckedClients;
 import io.mainstay.testkit.NodeProcess;
 
 import redis.clients.jedis.Connection;
@@ -13,7 +12,7 @@ import redis.clients.jedis.exceptions.JedisException;
 import java.util.Collections;
 import java.util.List;
 
-/// A Jedis connection that never repeats a command, with the replies that [CheckedClients] expects.
+/// A Jedis connection that never repeats a command, with the replies that `CheckedClients` expects.
 /// It stays broken after a failure, because a new connection would lack its watches.
 final class RedisProbe implements AutoCloseable {
     private static final int TIMEOUT_MS = 30_000;
