@@ -50,10 +50,13 @@ abstract class ConsoleTopicsCases extends ConsoleCases {
         browser.awaitText("h1", "payments");
 
         browser.awaitText("[aria-label=Records] tbody th", "record 2");
+        assertThat(browser.errors()).isEmpty();
         browser.click("Delete\u2026");
         browser.click("Delete");
         browser.awaitText(".notice", "No topics.");
-        assertThat(browser.errors()).isEmpty();
+        // The page may poll the topic while it is being deleted.
+        assertThat(browser.errors())
+                .allMatch(line -> line.contains("/topics/payments") && line.contains(" 404 "));
     }
 
     private void readOneOfThree(String group, TopicPartition from) throws Exception {

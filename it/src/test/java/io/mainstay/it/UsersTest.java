@@ -246,7 +246,9 @@ class UsersTest {
                         "kafka.port=0",
                         "-X",
                         "redis.port=0",
+                        "-X",
                         "redis-sentinel.port=0",
+                        "-X",
                         "seata.port=0",
                         "-X",
                         "nacos.port=0");
