@@ -31,7 +31,11 @@ class RedisConnectionTest {
 
     @BeforeAll
     static void start(@TempDir Path home) {
-        node = EmbeddedNode.start(home, "redis.advertised-host=redis.example:7777");
+        node =
+                EmbeddedNode.start(
+                        home,
+                        "redis.advertised-host=redis.example:7777",
+                        "redis.report-cluster-enabled=true");
     }
 
     @BeforeEach
@@ -251,5 +255,45 @@ class RedisConnectionTest {
                         "redis_instance_info{");
         assertThat(TestHttp.get(node.httpUrl() + "/api/v1/traffic/connections").body())
                 .contains("checkout");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLPOP fair 0.01, *-1", "LPOP fair, $-1", "DEL fair, :0", "LLEN fair, :0"})
+    void blockedClientGoesBeforeTheCommandAfterAPush(String command, String reply)
+            throws IOException {
+        String id = clientId();
+        client.send("BLPOP fair 0");
+        awaitClient(id, line -> line.contains("flags=b"));
+        assertThat(other.call("LPUSH fair a", command)).isEqualTo(":1 | " + reply);
+        assertThat(client.read()).isEqualTo("*2 fair a");
+    }
+
+    @Test
+    void ownMessageFollowsTheReply() throws IOException {
+        client.call("HELLO 3", "SUBSCRIBE own");
+        assertThat(client.call("MULTI", "PUBLISH own a", "EXEC")).endsWith("| *1 :1");
+        assertThat(client.read()).isEqualTo(">3 message own a");
+        assertThat(client.call("PUBLISH own b", "BLPOP never 0"))
+                .isEqualTo(":1 | >3 message own b");
+    }
+
+    @Test
+    void scriptCountsTheReceiversOfItsChannels() throws IOException {
+        String script =
+                "EVAL \"return 10 * redis.call('publish', KEYS[1], '') + redis.call('spublish', ARGV[1], '')\" 1 counted counted";
+        assertThat(other.call(script)).isEqualTo(":0");
+        client.call("SUBSCRIBE counted", "PSUBSCRIBE count*", "SSUBSCRIBE counted");
+        assertThat(other.call(script, "MULTI", script, "EXEC"))
+                .isEqualTo(":21 | +OK | +QUEUED | *1 :21");
+    }
+
+    @Test
+    void clusterClientsFindTheModeAndTheKeysOfSort() throws IOException {
+        assertThat(
+                        client.call(
+                                "INFO cluster",
+                                "COMMAND GETKEYS sort a STORE b STORE c GET store ASC"))
+                .contains("cluster_enabled:1")
+                .endsWith("| *2 a c");
     }
 }

@@ -3,12 +3,14 @@ package io.mainstay.keyspace.api;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /// The positions of a command's keys among its arguments, where the name is at 0.
 ///
 /// @param first the first key at a fixed position, or 0 if there is none
 /// @param last the last such key; a negative position counts from the end
-/// @param countAt the position of a count that as many keys follow, or 0; -1 for [#STREAMS]
+/// @param countAt the position of a count that as many keys follow, or 0; negative if options
+/// locate the keys
 public record KeyPositions(int first, int last, int step, int countAt) {
 
     public static final KeyPositions NONE = range(0, 0, 0);
@@ -20,6 +22,9 @@ public record KeyPositions(int first, int last, int step, int countAt) {
 
     /// The first half of the arguments after the option `STREAMS`.
     public static final KeyPositions STREAMS = counted(-1);
+
+    /// The first argument, and that of the last `STORE` option.
+    public static final KeyPositions SORT = new KeyPositions(1, 1, 1, -2);
 
     public static KeyPositions range(int first, int last, int step) {
         return new KeyPositions(first, last, step, 0);
@@ -43,8 +48,11 @@ public record KeyPositions(int first, int last, int step, int countAt) {
                         Arrays.asList(args).subList(countAt + 1, countAt + 1 + count.intValue()));
             }
         }
+        if (equals(SORT)) {
+            keys.addAll(storeKey(args));
+        }
         int at = 1;
-        while (countAt < 0 && at < args.length) {
+        while (equals(STREAMS) && at < args.length) {
             String option = Bytes.latin1(args[at++]);
             if (option.equalsIgnoreCase("group")) {
                 at += 2;
@@ -53,5 +61,18 @@ public record KeyPositions(int first, int last, int step, int countAt) {
             }
         }
         return keys;
+    }
+
+    private static List<byte[]> storeKey(byte[][] args) {
+        List<byte[]> key = List.of();
+        int at = 2;
+        while (at + 1 < args.length) {
+            switch (Bytes.latin1(args[at++]).toLowerCase(Locale.ROOT)) {
+                case "store" -> key = List.of(args[at++]);
+                case "by", "get" -> at++;
+                default -> {}
+            }
+        }
+        return key;
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.command;
 
+import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.EvictionPolicy;
 
 import java.util.Arrays;
@@ -19,8 +20,30 @@ public sealed interface KeyspaceCommand {
             long quotaBytes,
             boolean isTransaction,
             List<WatchedKey> watched,
-            List<Invocation> invocations)
-            implements KeyspaceCommand {}
+            List<Invocation> invocations,
+            List<ChannelReceivers> receivers)
+            implements KeyspaceCommand {
+        public Execute(
+                String namespace,
+                int database,
+                boolean isResp3,
+                boolean isReadOnly,
+                long quotaBytes,
+                boolean isTransaction,
+                List<WatchedKey> watched,
+                List<Invocation> invocations) {
+            this(
+                    namespace,
+                    database,
+                    isResp3,
+                    isReadOnly,
+                    quotaBytes,
+                    isTransaction,
+                    watched,
+                    invocations,
+                    List.of());
+        }
+    }
 
     /// A command name with its arguments.
     record Invocation(List<byte[]> arguments) {

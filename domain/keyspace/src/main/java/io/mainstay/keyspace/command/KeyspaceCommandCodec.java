@@ -6,6 +6,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.command.KeyspaceCommand.Checkpoint;
 import io.mainstay.keyspace.command.KeyspaceCommand.DigestReport;
@@ -39,13 +40,22 @@ public final class KeyspaceCommandCodec {
     private static final int CHECKPOINT = 8;
     private static final int DIGEST_REPORT = 9;
     private static final int REQUEST_SNAPSHOT = 10;
+    private static final int EXECUTE_WITH_RECEIVERS = 11;
 
     private KeyspaceCommandCodec() {}
 
     public static ByteBuffer encode(KeyspaceCommand command) {
         FieldWriter out = new FieldWriter(128);
         switch (command) {
-            case Execute execute -> write(out.number(EXECUTE), execute);
+            case Execute execute when execute.receivers().isEmpty() ->
+                    write(out.number(EXECUTE), execute);
+            case Execute execute -> {
+                write(out.number(EXECUTE_WITH_RECEIVERS), execute);
+                out.number(execute.receivers().size());
+                for (ChannelReceivers each : execute.receivers()) {
+                    out.bytes(each.channel()).flag(each.isSharded()).number(each.count());
+                }
+            }
             case Initialize(long seed0, long seed1, long limitBytes) ->
                     out.number(INITIALIZE).number(seed0).number(seed1).number(limitBytes);
             case Expire(int maxKeys) -> out.number(EXPIRE).number(maxKeys);
@@ -88,7 +98,7 @@ public final class KeyspaceCommandCodec {
         FieldReader in = new FieldReader(bytes);
         int type = (int) in.number();
         return switch (type) {
-            case EXECUTE ->
+            case EXECUTE, EXECUTE_WITH_RECEIVERS ->
                     new Execute(
                             in.text(),
                             (int) in.number(),
@@ -97,7 +107,10 @@ public final class KeyspaceCommandCodec {
                             NamespaceQuota.UNLIMITED - in.number(),
                             in.flag(),
                             readList(in, KeyspaceCommandCodec::readWatchedKey),
-                            readList(in, KeyspaceCommandCodec::readInvocation));
+                            readList(in, KeyspaceCommandCodec::readInvocation),
+                            type == EXECUTE
+                                    ? List.of()
+                                    : readList(in, KeyspaceCommandCodec::readReceivers));
             case INITIALIZE -> new Initialize(in.number(), in.number(), in.number());
             case EXPIRE -> new Expire((int) in.number());
             case SET_LIMIT -> new SetLimit(in.flag(), in.number());
@@ -117,6 +130,10 @@ public final class KeyspaceCommandCodec {
 
     private static WatchedKey readWatchedKey(FieldReader in) {
         return new WatchedKey((int) in.number(), in.bytes(), in.number());
+    }
+
+    private static ChannelReceivers readReceivers(FieldReader in) {
+        return new ChannelReceivers(in.bytes(), in.flag(), (int) in.number());
     }
 
     private static Invocation readInvocation(FieldReader in) {

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.rules;
 
 import io.mainstay.keyspace.api.BlockingWait;
 import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
 import io.mainstay.keyspace.api.RedisCommands;
@@ -38,6 +39,7 @@ public final class Execution extends KeyspaceEditor {
     private boolean hasWritten;
     private boolean mayBlock;
     private boolean isInReadCommand;
+    private List<ChannelReceivers> receivers = List.of();
     private int hits;
     private int misses;
     private @Nullable BlockingWait blockingWait;
@@ -248,6 +250,22 @@ public final class Execution extends KeyspaceEditor {
     /// Rejects writes and PUBLISH with `NOPERM`, also inside scripts and transactions.
     public void setReadOnly(boolean value) {
         isReadOnly = value;
+    }
+
+    public void setReceivers(List<ChannelReceivers> counted) {
+        receivers = counted;
+    }
+
+    /// Returns the result of PUBLISH for a script, which is 0 for a channel that was not counted.
+    public int receiverCount(Reply.ReceiverCount published) {
+        for (ChannelReceivers each : receivers) {
+            budget().chargeLookup(each.channel());
+            if (each.isSharded() == published.isSharded()
+                    && Arrays.equals(each.channel(), published.channel().array())) {
+                return each.count();
+            }
+        }
+        return 0;
     }
 
     public long nextRandom() {

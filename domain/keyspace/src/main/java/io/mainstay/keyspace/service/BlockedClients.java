@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
@@ -51,6 +52,9 @@ final class BlockedClients {
         private long number;
 
         volatile boolean isWoken;
+
+        /// Completes when the retry after the last wake-up has ended.
+        private CompletableFuture<Boolean> retried = CompletableFuture.completedFuture(true);
 
         /// The reply that ends the wait, unless a retry in flight succeeds.
         volatile @Nullable Reply finalReply;
@@ -92,6 +96,27 @@ final class BlockedClients {
         return byDeadline.size();
     }
 
+    boolean isEmpty() {
+        return byDeadline.isEmpty();
+    }
+
+    synchronized boolean hasWaiters(DatabaseId database, List<byte[]> keys) {
+        return keys.stream()
+                .anyMatch(name -> byKey.containsKey(new Key(database, new Bytes(name))));
+    }
+
+    /// Completes, on any thread, when the waiters on these keys that are woken now have retried.
+    synchronized CompletableFuture<?> pendingRetries(DatabaseId database, List<byte[]> keys) {
+        return CompletableFuture.allOf(
+                keys.stream()
+                        .map(Bytes::new)
+                        .distinct()
+                        .flatMap(name -> waitersOf(new Key(database, name)).stream())
+                        .filter(waiter -> waiter.isWoken)
+                        .map(waiter -> waiter.retried)
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
     synchronized void add(KeyspaceReplica replica, Waiter waiter) {
         long timeoutMs = waiter.condition.timeoutMs();
         waiter.number = ++lastNumber;
@@ -113,10 +138,12 @@ final class BlockedClients {
     /// Lets a waiter whose retry found nothing wait again, in its old position.
     synchronized void suspend(KeyspaceReplica replica, Waiter waiter) {
         waiter.isWoken = false;
+        waiter.retried.complete(true);
         wakeSuccessors(replica, waiter);
     }
 
     synchronized void remove(KeyspaceReplica replica, Waiter waiter) {
+        waiter.retried.complete(true);
         byDeadline.remove(waiter);
         for (Key key : waiter.keys) {
             Set<Waiter> waiters = byKey.get(key);
@@ -177,6 +204,7 @@ final class BlockedClients {
                 steps += Budget.MAX_STEPS - trial.budget().remaining();
             }
             if (!waiter.isWoken && trial.blockingWait() == null) {
+                waiter.retried = new CompletableFuture<>();
                 waiter.isWoken = true;
                 waiter.onChange.run();
             }

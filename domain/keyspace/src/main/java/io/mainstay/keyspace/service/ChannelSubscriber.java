@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,12 +30,15 @@ final class ChannelSubscriber {
         }
     }
 
+    /// @param afterOperation the session's write that may have caused the message; its reply goes first
+    private record Queued(Delivery delivery, long afterOperation) {}
+
     final String namespace;
     private final ChannelTable table;
-    private final Executor loop;
+    private final SessionPipeline pipeline;
     private final KeyspaceSession.Listener listener;
     private final Map<SubscriptionKind, Set<Bytes>> names = new EnumMap<>(SubscriptionKind.class);
-    private final Queue<Delivery> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean isLost = new AtomicBoolean();
     private boolean isClosed;
@@ -44,11 +46,11 @@ final class ChannelSubscriber {
     ChannelSubscriber(
             String namespace,
             ChannelTable table,
-            Executor loop,
+            SessionPipeline pipeline,
             KeyspaceSession.Listener listener) {
         this.namespace = namespace;
         this.table = table;
-        this.loop = loop;
+        this.pipeline = pipeline;
         this.listener = listener;
     }
 
@@ -76,16 +78,19 @@ final class ChannelSubscriber {
         if (queuedBytes.get() > MAX_QUEUED_BYTES) {
             onLost("more than 32 MiB of messages are waiting for this subscriber");
         } else if (!isLost.get()) {
-            queue.add(delivery);
+            queue.add(new Queued(delivery, pipeline.lastSubmittedNumber()));
             if (queuedBytes.getAndAdd(delivery.bytes()) == 0) {
-                loop.execute(this::deliver);
+                pipeline.runOnLoop(this::deliver);
             }
         }
     }
 
     private void deliver() {
         for (int i = 0; i < MAX_DELIVERIES_PER_TASK; i++) {
-            Delivery next = queue.remove();
+            if (!pipeline.hasReplied(queue.element().afterOperation, this::deliver)) {
+                return;
+            }
+            Delivery next = queue.remove().delivery;
             if (names(next.kind).contains(next.name)) {
                 listener.onMessage(
                         next.kind,
@@ -97,13 +102,13 @@ final class ChannelSubscriber {
                 return;
             }
         }
-        loop.execute(this::deliver);
+        pipeline.runOnLoop(this::deliver);
     }
 
     /// Any thread.
     void onLost(String reason) {
         if (!isLost.getAndSet(true)) {
-            loop.execute(
+            pipeline.runOnLoop(
                     () -> {
                         if (!isClosed) {
                             close();

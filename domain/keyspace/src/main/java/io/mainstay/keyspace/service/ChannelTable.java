@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.GlobPattern;
 import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.Reply;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// This node's subscribers, by namespace and channel. A subscriber gets every message in log order, or
@@ -26,6 +28,11 @@ final class ChannelTable {
     private static final int MAX_PATTERNS = 10_000;
 
     private static final long MAX_MATCH_STEPS = 5_000_000;
+
+    /// Bound what counting receivers adds to a script's time on the event loop, and to its log entry.
+    private static final int MAX_COUNTED_NAMES = 256;
+
+    private static final int MAX_COUNTED_NAME_BYTES = 512;
 
     private record Section(String namespace, SubscriptionKind kind) {}
 
@@ -82,7 +89,13 @@ final class ChannelTable {
 
     private record Match(SubscriptionKind kind, Bytes name, Set<ChannelSubscriber> subscribers) {}
 
-    private List<Match> matches(String namespace, Bytes channel, boolean isSharded) {
+    /// @param onExhausted receives the subscribers of the patterns that the budget did not cover
+    private List<Match> matches(
+            String namespace,
+            Bytes channel,
+            boolean isSharded,
+            Budget budget,
+            Consumer<ChannelSubscriber> onExhausted) {
         List<Match> matches = new ArrayList<>();
         SubscriptionKind kind =
                 isSharded ? SubscriptionKind.SHARD_CHANNEL : SubscriptionKind.CHANNEL;
@@ -91,7 +104,6 @@ final class ChannelTable {
         if (isSharded) {
             return matches;
         }
-        Budget budget = new Budget(MAX_MATCH_STEPS);
         for (var pattern : section(namespace, SubscriptionKind.PATTERN).entrySet()) {
             try {
                 if (GlobPattern.matches(
@@ -103,14 +115,44 @@ final class ChannelTable {
                                     pattern.getValue()));
                 }
             } catch (ExecutionAbortedException _) {
-                pattern.getValue()
-                        .forEach(
-                                subscriber ->
-                                        subscriber.onLost(
-                                                "matching the namespace's patterns against a channel took too many steps"));
+                pattern.getValue().forEach(onExhausted);
             }
         }
         return matches;
+    }
+
+    /// Returns the names that have receivers on this node. At a limit, the rest is left out.
+    synchronized List<ChannelReceivers> receiversOf(String namespace, List<byte[]> names) {
+        if (sections.isEmpty()) {
+            return List.of();
+        }
+        List<ChannelReceivers> counted = new ArrayList<>();
+        Budget budget = new Budget(MAX_MATCH_STEPS);
+        for (byte[] name : names.subList(0, Math.min(names.size(), MAX_COUNTED_NAMES))) {
+            if (name.length <= MAX_COUNTED_NAME_BYTES && !budget.isExhausted()) {
+                for (boolean isSharded : List.of(false, true)) {
+                    int count = count(namespace, new Bytes(name), isSharded, budget);
+                    if (count > 0) {
+                        counted.add(new ChannelReceivers(name, isSharded, count));
+                    }
+                }
+            }
+        }
+        return counted;
+    }
+
+    private synchronized int count(
+            String namespace, Bytes channel, boolean isSharded, Budget budget) {
+        int count = 0;
+        for (Match match : matches(namespace, channel, isSharded, budget, _ -> {})) {
+            count += match.subscribers.size();
+        }
+        return count;
+    }
+
+    private static void dropUnmatched(ChannelSubscriber subscriber) {
+        subscriber.onLost(
+                "matching the namespace's patterns against a channel took too many steps");
     }
 
     /// Replaces the reply of `PUBLISH` with the number of this node's receivers.
@@ -118,12 +160,7 @@ final class ChannelTable {
         if (!(reply instanceof Reply.ReceiverCount(Bytes channel, boolean isSharded))) {
             return reply;
         }
-        synchronized (this) {
-            return Reply.of(
-                    matches(namespace, channel, isSharded).stream()
-                            .mapToInt(match -> match.subscribers.size())
-                            .sum());
-        }
+        return Reply.of(count(namespace, channel, isSharded, new Budget(MAX_MATCH_STEPS)));
     }
 
     synchronized void onApplied(AppliedEffects effects) {
@@ -136,7 +173,12 @@ final class ChannelTable {
         for (KeyspaceEvent event : effects.events()) {
             if (event instanceof KeyspaceEvent.Message message) {
                 for (Match match :
-                        matches(message.namespace(), message.channel(), message.isSharded())) {
+                        matches(
+                                message.namespace(),
+                                message.channel(),
+                                message.isSharded(),
+                                new Budget(MAX_MATCH_STEPS),
+                                ChannelTable::dropUnmatched)) {
                     var delivery = new ChannelSubscriber.Delivery(match.kind, match.name, message);
                     match.subscribers.forEach(subscriber -> subscriber.offer(delivery));
                 }

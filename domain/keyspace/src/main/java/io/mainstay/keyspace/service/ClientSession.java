@@ -2,6 +2,7 @@ package io.mainstay.keyspace.service;
 
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.CommandFlag;
 import io.mainstay.keyspace.api.CommandSpec;
 import io.mainstay.keyspace.api.KeyspaceSession;
@@ -22,6 +23,7 @@ import io.mainstay.keyspace.state.KeyspaceState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -44,6 +46,8 @@ final class ClientSession implements KeyspaceSession {
     /// These need neither keys nor a quorum.
     private static final Set<String> LOCAL_COMMANDS = Set.of("ping", "echo", "select");
 
+    private static final Set<String> PUBLISHING_SCRIPT_COMMANDS = Set.of("eval", "evalsha");
+
     private static final Set<String> TRANSACTION_COMMANDS =
             Set.of("multi", "exec", "discard", "watch", "unwatch");
 
@@ -59,8 +63,7 @@ final class ClientSession implements KeyspaceSession {
         this.node = node;
         this.namespace = namespace;
         this.pipeline = new SessionPipeline(node, namespace, loop, listener);
-        this.subscriber =
-                new ChannelSubscriber(namespace, node.channels, pipeline::runOnLoop, listener);
+        this.subscriber = new ChannelSubscriber(namespace, node.channels, pipeline, listener);
     }
 
     @Override
@@ -88,6 +91,7 @@ final class ClientSession implements KeyspaceSession {
                     new SessionOperation(spec.isRead() ? Kind.READ : Kind.WRITE, bytes, done);
             boolean resp3 = isResp3;
             boolean readOnly = isReadOnly;
+            List<Invocation> invocations = List.of(Invocation.of(arguments));
             operation.command =
                     database ->
                             new Execute(
@@ -98,13 +102,30 @@ final class ClientSession implements KeyspaceSession {
                                     node.host.quotaBytes(namespace),
                                     false,
                                     List.of(),
-                                    List.of(Invocation.of(arguments)));
+                                    invocations,
+                                    receiversFor(List.of(spec), invocations));
             operation.mayBlock = spec.has(CommandFlag.BLOCKING);
             operation.isFence = operation.mayBlock;
+            if (!node.blocked.isEmpty() && SessionOperation.yieldsToBlockedClients(spec)) {
+                operation.contendedKeys = spec.keys().keysOf(arguments);
+            }
             operation.isCheap = spec.has(CommandFlag.FAST);
             operation.mayUseDiskReserve = SessionOperation.addsNoData(spec);
             pipeline.add(operation);
         }
+    }
+
+    /// Counts the receivers of the channels that scripts get as keys or arguments.
+    private List<ChannelReceivers> receiversFor(
+            List<CommandSpec> specs, List<Invocation> invocations) {
+        List<byte[]> names = new ArrayList<>();
+        for (int i = 0; i < specs.size(); i++) {
+            if (PUBLISHING_SCRIPT_COMMANDS.contains(specs.get(i).name())) {
+                List<byte[]> arguments = invocations.get(i).arguments();
+                names.addAll(arguments.subList(3, arguments.size()));
+            }
+        }
+        return names.isEmpty() ? List.of() : node.channels.receiversOf(namespace, names);
     }
 
     private static Reply noPermission(String command) {
@@ -261,7 +282,8 @@ final class ClientSession implements KeyspaceSession {
                                     node.host.quotaBytes(namespace),
                                     true,
                                     queued.watched,
-                                    queued.missingWatches > 0 ? List.of() : queued.invocations);
+                                    queued.missingWatches > 0 ? List.of() : queued.invocations,
+                                    receiversFor(queued.specs, queued.invocations));
             operation.isFence =
                     queued.specs.stream().anyMatch(spec -> spec.name().equals("select"));
             operation.mayUseDiskReserve =

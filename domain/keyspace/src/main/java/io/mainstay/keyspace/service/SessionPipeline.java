@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,6 +59,9 @@ final class SessionPipeline {
     private long bytes;
     private long lastNumber;
     private long lastWriteNumber;
+    private long lastRepliedNumber;
+    private volatile long lastSubmittedNumber;
+    private @Nullable Runnable afterNextReply;
 
     /// The last operation that the latest barrier covers, and that barrier's result.
     private long barrierNumber;
@@ -90,6 +94,19 @@ final class SessionPipeline {
 
     private boolean isIdle() {
         return waiting.isEmpty() && started.isEmpty();
+    }
+
+    /// Returns the last operation that went into the log and cannot block. Any thread.
+    long lastSubmittedNumber() {
+        return lastSubmittedNumber;
+    }
+
+    /// Whether an operation has its reply. If not, `retry` runs after the next reply.
+    boolean hasReplied(long number, Runnable retry) {
+        if (number > lastRepliedNumber) {
+            afterNextReply = retry;
+        }
+        return number <= lastRepliedNumber;
     }
 
     boolean isClosed() {
@@ -174,6 +191,9 @@ final class SessionPipeline {
             dropWaiting();
             return false;
         }
+        if (yieldsToBlockedClients(next)) {
+            return false;
+        }
         KeyspaceReplica replica = node.servingReplica();
         if (!started.isEmpty()) {
             boolean joinsWrites =
@@ -200,6 +220,25 @@ final class SessionPipeline {
             run(next);
         }
         return true;
+    }
+
+    /// Whether an operation must wait for blocked clients that an earlier write has woken, or that
+    /// a write in flight may wake.
+    private boolean yieldsToBlockedClients(SessionOperation operation) {
+        if (operation.contendedKeys.isEmpty()) {
+            return false;
+        }
+        DatabaseId selected = new DatabaseId(namespace, database);
+        if (!started.isEmpty()) {
+            return node.blocked.hasWaiters(selected, operation.contendedKeys);
+        }
+        CompletableFuture<?> retries = operation.earlierRetries;
+        if (retries == null) {
+            retries = node.blocked.pendingRetries(selected, operation.contendedKeys);
+            operation.earlierRetries = retries;
+            var _ = retries.thenRun(this::schedule);
+        }
+        return !retries.isDone();
     }
 
     /// Starts the barrier after the loop's current task, so that it covers a whole pipeline.
@@ -261,6 +300,9 @@ final class SessionPipeline {
         }
         if (started.size() == 1) {
             chain = new CommandBatcher.Chain();
+        }
+        if (!operation.mayBlock) {
+            lastSubmittedNumber = operation.number;
         }
         operation.outcome = null;
         replica.write(
@@ -355,6 +397,12 @@ final class SessionPipeline {
         }
         if (!isClosed) {
             operation.done.accept(node.channels.resolve(namespace, outcome.reply()));
+        }
+        lastRepliedNumber = operation.number;
+        Runnable retry = afterNextReply;
+        if (retry != null) {
+            afterNextReply = null;
+            retry.run();
         }
     }
 

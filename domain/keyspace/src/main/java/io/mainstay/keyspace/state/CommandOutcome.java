@@ -22,6 +22,7 @@ public record CommandOutcome(Reply reply, int database, @Nullable BlockingWait b
     /// Runs a command, in the same way at apply and on a view.
     public static CommandOutcome run(Execute command, Execution execution) {
         execution.setReadOnly(command.isReadOnly());
+        execution.setReceivers(command.receivers());
         if (!command.isTransaction()) {
             Reply reply = execution.execute(command.invocations().getFirst().toArray());
             return new CommandOutcome(reply, execution.database(), execution.blockingWait());

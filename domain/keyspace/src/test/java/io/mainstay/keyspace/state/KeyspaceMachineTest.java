@@ -63,4 +63,19 @@ class KeyspaceMachineTest {
         assertThat(overflowed).containsExactly("a");
         assertThat(call("a", "EVAL", script, "0")).isEqualTo(LARGE);
     }
+
+    @Test
+    void approximateTrimKeepsFewLargeEntries() {
+        for (int i = 0; i < 10; i++) {
+            call("a", "XADD", "s", "MAXLEN", "~", "2", "*", "f", "v".repeat(3_000));
+        }
+        assertThat(call("a", "XLEN", "s")).isEqualTo(2L);
+    }
+
+    @Test
+    void approximateTrimEndsAtANodeBoundary() {
+        call("a", "EVAL", "for i = 1, 300 do redis.call('XADD', 's', '*', 'f', i) end", "0");
+        call("a", "XTRIM", "s", "MAXLEN", "255");
+        assertThat(call("a", "XTRIM", "s", "MAXLEN", "~", "144")).isEqualTo(55L);
+    }
 }

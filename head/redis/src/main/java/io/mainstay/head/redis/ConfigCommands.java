@@ -44,7 +44,7 @@ final class ConfigCommands {
                 "timeout",
                 "0",
                 "cluster-enabled",
-                "no",
+                connection.head().reportsClusterEnabled() ? "yes" : "no",
                 "databases",
                 "" + RedisCommands.DATABASES,
                 "maxclients",

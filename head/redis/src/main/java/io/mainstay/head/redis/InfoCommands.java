@@ -171,7 +171,8 @@ final class InfoCommands {
                             "keyspace_misses:" + keyspace.misses());
             case "Replication" ->
                     Stream.of("role:master", "connected_slaves:0", "master_repl_offset:0");
-            case "Cluster" -> Stream.of("cluster_enabled:0");
+            case "Cluster" ->
+                    Stream.of("cluster_enabled:" + (head.reportsClusterEnabled() ? 1 : 0));
             case "Sentinel" ->
                     Stream.of(
                             "sentinel_masters:" + head.topology().masterNames().size(),

@@ -20,7 +20,8 @@ record RedisHead(
         Clock clock,
         String release,
         int maxConnections,
-        boolean isSentinelAnonymous) {
+        boolean isSentinelAnonymous,
+        boolean reportsClusterEnabled) {
 
     /// The version reported to clients, which choose their commands by it.
     static final String VERSION = "7.2.4";

@@ -46,6 +46,7 @@ public final class RedisHeadFactory implements HeadFactory {
 
     private static final String MAX_CONNECTIONS = "redis.max-connections";
     private static final String ADVERTISED_HOST = "redis.advertised-host";
+    private static final String CLUSTER_ENABLED = "redis.report-cluster-enabled";
     private static final String MASTER_NAMES = "redis-sentinel.master-names";
     private static final String ANONYMOUS = "redis-sentinel.anonymous";
 
@@ -72,6 +73,11 @@ public final class RedisHeadFactory implements HeadFactory {
                         ADVERTISED_HOST,
                         "",
                         "Host or host:port by which Sentinel and Cluster clients reach this node's Redis port. Needed behind NAT or a proxy."),
+                Setting.of(
+                        Setting.Type.SWITCH,
+                        CLUSTER_ENABLED,
+                        "false",
+                        "Reports cluster_enabled:1 in INFO, for Cluster clients that require it, such as redis-py 4."),
                 Setting.of(
                         Setting.Type.LIST,
                         MASTER_NAMES,
@@ -139,7 +145,8 @@ public final class RedisHeadFactory implements HeadFactory {
                         clock,
                         context.node().version(),
                         values.intValue(MAX_CONNECTIONS),
-                        values.isOn(ANONYMOUS));
+                        values.isOn(ANONYMOUS),
+                        values.isOn(CLUSTER_ENABLED));
         TcpServer<RedisConnection> server =
                 new TcpServer<>(
                         context.traffic("redis"),

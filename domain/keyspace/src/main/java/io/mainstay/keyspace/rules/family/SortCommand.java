@@ -6,6 +6,7 @@ import static io.mainstay.keyspace.api.CommandFlag.WRITE;
 import static io.mainstay.keyspace.api.KeyPositions.FIRST;
 
 import io.mainstay.keyspace.api.Bytes;
+import io.mainstay.keyspace.api.KeyPositions;
 import io.mainstay.keyspace.api.RedisNumbers;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.rules.Arguments;
@@ -53,7 +54,7 @@ final class SortCommand {
 
     static void register(CommandTable table) {
         CommandHandler sort = (execution, args) -> new SortCommand(execution, args).run(args.key());
-        table.add("sort", -2, FIRST, sort, WRITE, DENY_OOM, ALL_KEYS);
+        table.add("sort", -2, KeyPositions.SORT, sort, WRITE, DENY_OOM, ALL_KEYS);
         table.add("sort_ro", -2, FIRST, sort, ALL_KEYS);
     }
 

@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// The options that XADD and XTRIM share.
 final class StreamTrim {
 
-    /// An approximate trim removes multiples of this, as Redis removes only whole nodes.
+    /// Redis stores entries in nodes with these limits, and an approximate trim removes whole nodes.
     static final int NODE_ENTRIES = 100;
+
+    private static final int NODE_BYTES = 4096;
+
+    /// The heap of an entry with one field beyond its size in Redis.
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
 
     private static final int DEFAULT_LIMIT = 100 * NODE_ENTRIES;
 
@@ -72,12 +77,21 @@ final class StreamTrim {
             count = Math.min(count, limit < 0 ? DEFAULT_LIMIT : limit);
         }
         if (isApproximate && count < stream.size()) {
-            count -= count % NODE_ENTRIES;
+            long removedBefore = stream.entriesAdded() - stream.size();
+            count =
+                    Math.max(
+                            0,
+                            count - Math.floorMod(removedBefore + count, entriesPerNode(stream)));
         }
         if (count > 0) {
             execution.update(key, stream.withoutOldest((int) count), "xtrim");
         }
         return (int) count;
+    }
+
+    private static int entriesPerNode(StreamValue stream) {
+        long averageBytes = stream.entries().usedBytes() / stream.size() - ENTRY_OVERHEAD_BYTES;
+        return Math.clamp(NODE_BYTES / Math.max(1, averageBytes), 1, NODE_ENTRIES);
     }
 
     private boolean hasThreshold() {

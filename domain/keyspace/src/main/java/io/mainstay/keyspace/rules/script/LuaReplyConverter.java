@@ -50,8 +50,9 @@ record LuaReplyConverter(LuaState lua, boolean isResp3) {
                                     wrap("string", string(text.text()))
                                             .put("format", text.format()))
                             : string(text.text());
-            // Subscribers are not replicated, and every replica must see the same number.
-            case Reply.ReceiverCount _ -> 1.0;
+            case Reply.ReceiverCount _ ->
+                    throw new IllegalArgumentException(
+                            "The script run did not count the receivers");
         };
     }
 

@@ -155,13 +155,17 @@ final class RedisLuaLibrary {
         return LuaValues.NONE;
     }
 
-    /// Only validates its argument: every write is replicated.
+    /// Accepts only the default, because every replica runs the script.
     private static Object setReplication(LuaArguments args) {
         require(args, args.count() == 1, "redis.set_repl() requires one argument.");
         require(
                 args,
                 (args.intValue(1) & ~3) == 0,
                 "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
+        require(
+                args,
+                args.intValue(1) == 3,
+                "redis.set_repl() supports only REPL_ALL: Mainstay replicates every write");
         return LuaValues.NONE;
     }
 

@@ -98,6 +98,9 @@ final class ScriptRun {
         chargeSteps();
         long before = execution.budget().remaining();
         Reply reply = execution.call(spec, command);
+        if (reply instanceof Reply.ReceiverCount published) {
+            reply = Reply.of(execution.receiverCount(published));
+        }
         long steps = before - execution.budget().remaining();
         chargedSteps += steps;
         lua.budget().step(steps);

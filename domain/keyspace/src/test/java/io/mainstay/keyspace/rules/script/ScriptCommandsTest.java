@@ -88,6 +88,8 @@ class ScriptCommandsTest {
     void viewerCannotWriteThroughAScript() {
         isViewer = true;
         assertThat(error("EVAL", INCREMENT, "0")).startsWith("NOPERM");
+        assertThat(error("EVAL", "return redis.call('sort', 'a', 'store', 'b')", "0"))
+                .startsWith("NOPERM");
         assertThat(error("SCRIPT", "FLUSH")).startsWith("NOPERM");
         assertThat(run("EVAL", "return redis.acl_check_cmd('incr', 'n')", "0"))
                 .isEqualTo(Reply.NULL);
@@ -102,5 +104,11 @@ class ScriptCommandsTest {
                                 run("SCRIPT", "LOAD", padding + "--2")))
                 .hasOnlyElementsOfType(Reply.Bulk.class);
         return error("SCRIPT", "LOAD", padding + "--3");
+    }
+
+    @Test
+    void replicationCannotBeTurnedOff() {
+        assertThat(run("EVAL", "redis.set_repl(redis.REPL_ALL)", "0")).isEqualTo(Reply.NULL);
+        assertThat(error("EVAL", "redis.set_repl(redis.REPL_NONE)", "0")).contains("set_repl");
     }
 }
