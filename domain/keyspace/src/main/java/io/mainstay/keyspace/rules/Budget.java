@@ -13,10 +13,40 @@ public final class Budget {
     private static final int BYTES_COPIED_PER_STEP = 2;
     private static final int BYTES_SCANNED_PER_STEP = 16;
 
+    private static final int MAX_SCRIPT_MEMORY_MIB = 64;
+    private static final int MAX_SHARES = 8;
+
+    /// A little below 64 MiB, because the JVM reports less than its `-Xmx`.
+    private static final long HEAP_BYTES_PER_SHARE = 60L << 20;
+
+    private final long maxSteps;
+    private final int scriptMemoryMib;
     private long remaining;
 
     public Budget(long steps) {
+        this(steps, MAX_SCRIPT_MEMORY_MIB);
+    }
+
+    private Budget(long steps, int scriptMemoryMib) {
+        this.maxSteps = steps;
+        this.scriptMemoryMib = scriptMemoryMib;
         remaining = steps;
+    }
+
+    /// Returns the budget of a request, which is smaller below 512 MiB of heap. Steps also bound
+    /// allocations, and a log entry that exhausts the heap would stop every replica at every start.
+    public static Budget forHeap(long heapBytes) {
+        int shares = Math.clamp(heapBytes / HEAP_BYTES_PER_SHARE, 1, MAX_SHARES);
+        return new Budget(
+                MAX_STEPS / MAX_SHARES * shares, MAX_SCRIPT_MEMORY_MIB / MAX_SHARES * shares);
+    }
+
+    public int scriptMemoryMib() {
+        return scriptMemoryMib;
+    }
+
+    public long used() {
+        return maxSteps - remaining;
     }
 
     public long remaining() {
@@ -33,7 +63,7 @@ public final class Budget {
             remaining = -1;
             throw new ExecutionAbortedException(
                     "ERR command exceeded the work limit of "
-                            + MAX_STEPS
+                            + maxSteps
                             + " steps and had no effect; process fewer elements at a time");
         }
         remaining -= steps;

@@ -201,7 +201,7 @@ final class BlockedClients {
                 }
                 trial.execute(waiter.condition.retry());
                 remaining = trial.keyspace();
-                steps += Budget.MAX_STEPS - trial.budget().remaining();
+                steps += trial.budget().used();
             }
             if (!waiter.isWoken && trial.blockingWait() == null) {
                 waiter.retried = new CompletableFuture<>();

@@ -14,6 +14,7 @@ import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
+import io.mainstay.keyspace.state.MemorySettings;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -30,9 +31,6 @@ final class KeyspaceLeader {
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     RpcMethod.Codec.FLAG,
                     RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
-
-    /// A replica holds two states while it writes or installs a snapshot.
-    static final int HEAP_PER_AUTOMATIC_LIMIT = 4;
 
     private static final int MIN_EXPIRED_KEYS = 1_000;
     private static final int MAX_EXPIRED_KEYS = 8_000;
@@ -70,7 +68,7 @@ final class KeyspaceLeader {
                         : new KeyspaceCommand.Initialize(
                                 host.newSecret(),
                                 host.newSecret(),
-                                host.heapBytes() / HEAP_PER_AUTOMATIC_LIMIT),
+                                host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT),
                 result -> {
                     isWriting.set(false);
                     // Only a backlog is worth another entry before the next tick.
@@ -85,7 +83,8 @@ final class KeyspaceLeader {
     /// Raises the limit only if every node has responded.
     private void adaptLimit(RpcResponses<Long> heaps) {
         KeyspaceState view = replica.machine().view();
-        long limit = Collections.min(heaps.byNode().values()) / HEAP_PER_AUTOMATIC_LIMIT;
+        long limit =
+                Collections.min(heaps.byNode().values()) / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT;
         long current = view.memory().automaticBytes();
         if (view.isInitialized()
                 && (limit < current || (limit > current && heaps.unresponsive().isEmpty()))) {

@@ -21,6 +21,7 @@ import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.DatabaseId;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
+import io.mainstay.keyspace.state.MemorySettings;
 import io.mainstay.keyspace.view.Database;
 import io.mainstay.platform.Clock;
 
@@ -253,7 +254,7 @@ final class KeyspaceNode implements KeyspaceService {
                 view.keyspace().usedBytes(),
                 view.isInitialized()
                         ? view.memory().maxBytes()
-                        : host.heapBytes() / KeyspaceLeader.HEAP_PER_AUTOMATIC_LIMIT,
+                        : host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT,
                 view.memory().configuredBytes() == 0,
                 ids.stream().map(id -> statsOf(id, view)).toList(),
                 expiredKeys.sum(),
@@ -299,10 +300,7 @@ final class KeyspaceNode implements KeyspaceService {
     public CompletableFuture<Reply> setMemoryLimit(long bytes) {
         return whenCurrent(
                 () -> {
-                    long max =
-                            view().memory().automaticBytes()
-                                    * KeyspaceLeader.HEAP_PER_AUTOMATIC_LIMIT
-                                    / 3;
+                    long max = view().memory().smallestHeapBytes() / 3;
                     return bytes < 0 || bytes > max
                             ? error(
                                     "invalid memory limit %d (allowed: 0 to %d bytes, a third of the smallest heap)"

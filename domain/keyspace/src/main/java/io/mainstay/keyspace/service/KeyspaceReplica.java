@@ -108,7 +108,7 @@ final class KeyspaceReplica {
                 timeMs,
                 clock.nanoTime(),
                 Long.MAX_VALUE,
-                new Budget(Budget.MAX_STEPS));
+                Budget.forHeap(view().memory().smallestHeapBytes()));
     }
 
     /// Requests a snapshot after much work. A short log of slow scripts would otherwise delay a restart.

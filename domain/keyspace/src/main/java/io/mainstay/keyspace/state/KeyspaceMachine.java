@@ -143,10 +143,10 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
                         nowMs,
                         randomSeed(),
                         maxBytes,
-                        new Budget(Budget.MAX_STEPS));
+                        Budget.forHeap(memory.smallestHeapBytes()));
         CommandOutcome outcome = CommandOutcome.run(command, execution);
         commit(execution);
-        return effects.retain(outcome, Budget.MAX_STEPS - execution.budget().remaining());
+        return effects.retain(outcome, execution.budget().used());
     }
 
     private long randomSeed() {

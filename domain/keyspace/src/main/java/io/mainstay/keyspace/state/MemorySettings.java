@@ -16,8 +16,16 @@ import java.util.TreeMap;
 /// @param policies without the databases that evict nothing
 public record MemorySettings(
         long automaticBytes, long configuredBytes, SortedMap<DatabaseId, EvictionPolicy> policies) {
+    /// A replica holds two states while it writes or installs a snapshot.
+    public static final int HEAP_PER_AUTOMATIC_LIMIT = 4;
+
     static final MemorySettings INITIAL =
             new MemorySettings(Long.MAX_VALUE, 0, Collections.emptySortedMap());
+
+    public long smallestHeapBytes() {
+        return Math.min(automaticBytes, Long.MAX_VALUE / HEAP_PER_AUTOMATIC_LIMIT)
+                * HEAP_PER_AUTOMATIC_LIMIT;
+    }
 
     public long maxBytes() {
         return configuredBytes > 0 ? configuredBytes : automaticBytes;

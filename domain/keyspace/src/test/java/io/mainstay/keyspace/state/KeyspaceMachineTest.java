@@ -78,4 +78,13 @@ class KeyspaceMachineTest {
         call("a", "XTRIM", "s", "MAXLEN", "255");
         assertThat(call("a", "XTRIM", "s", "MAXLEN", "~", "144")).isEqualTo(55L);
     }
+
+    @Test
+    void limitsOfARequestFollowTheSmallestHeap() {
+        String script = "return #string.rep('v', 2e7)";
+        assertThat(call("a", "EVAL", script, "0")).isEqualTo(20_000_000L);
+        machine.apply(++offset, 1, new KeyspaceCommand.SetLimit(true, 32 << 20));
+        assertThat(call("a", "EVAL", script, "0")).asString().contains("16 MiB");
+        assertThat(call("a", "EVAL", "while true do end", "0")).asString().contains("12500000");
+    }
 }

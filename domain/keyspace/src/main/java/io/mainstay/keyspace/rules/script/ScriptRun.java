@@ -22,7 +22,6 @@ import java.util.Objects;
 /// limit undoes the whole request.
 final class ScriptRun {
 
-    private static final int MAX_MEMORY_MIB = 64;
     private static final LuaSandbox SANDBOX = new LuaSandbox(RedisLuaLibrary::addTo);
 
     private final Execution execution;
@@ -40,7 +39,7 @@ final class ScriptRun {
         lua =
                 SANDBOX.open(
                         execution.budget().remaining(),
-                        MAX_MEMORY_MIB << 20,
+                        (long) execution.budget().scriptMemoryMib() << 20,
                         execution.nextRandom());
         lua.attach(this);
     }
@@ -75,7 +74,7 @@ final class ScriptRun {
             chargeSteps();
             throw new ExecutionAbortedException(
                     "ERR script exceeded the memory limit of "
-                            + MAX_MEMORY_MIB
+                            + execution.budget().scriptMemoryMib()
                             + " MiB and had no effect; process fewer elements at a time");
         } finally {
             execution.select(database);

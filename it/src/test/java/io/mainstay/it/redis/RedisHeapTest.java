@@ -1,0 +1,71 @@
+package io.mainstay.it.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Runs the largest requests on a full keyspace with 256 MiB of heap. A log entry that exhausts the
+/// heap would stop every node, and again at each restart.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class RedisHeapTest {
+    private static final String FILL =
+            "for i = 1, 4 do redis.call('APPEND', 'big', string.rep('v', 1e6)) end";
+    private static final String BALLAST =
+            "local t = {} for i = 1, %d do t[i] = string.rep('x', 1e5) end ";
+
+    private static final List<String> SCRIPTS =
+            List.of(
+                    "while true do t[#t + 1] = {} end",
+                    "redis.call('LCS', 'short', 'short', 'LEN')",
+                    "redis.call('LCS', 'short', 'half', 'LEN')",
+                    "return #redis.call('GET', 'big')",
+                    "redis.call('BITOP', 'NOT', 'big', 'big')",
+                    "while true do redis.call('PUBLISH', 'c', t[1]) end",
+                    "redis.call('FLUSHALL') for i = 1, 1e4 do redis.call('SET', i, t[1]) end",
+                    "for i = 1, 7000 do ARGV[i] = 'small' end redis.call('MGET', unpack(ARGV))",
+                    "for i = 1, 1e5 do redis.call('SETBIT', 'big', i % 14000 * 32768, 1) end");
+
+    @Test
+    void nodeSurvivesAndRestarts(@TempDir Path home) throws IOException {
+        try (NodeProcess node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(), List.of("-XX:+ExitOnOutOfMemoryError"), home)) {
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                client.call(
+                        "SETRANGE small 20000 v", "SETRANGE short 4900 v", "SETRANGE half 2400 v");
+                for (int i = 0; i < 15; i++) {
+                    assertThat(client.call(eval(FILL))).isEqualTo("$-1");
+                }
+                for (String script : SCRIPTS) {
+                    // Close to the script's memory limit on this heap, and on a large one.
+                    assertThat(
+                                    client.call(
+                                            eval(BALLAST.formatted(275) + script),
+                                            eval(BALLAST.formatted(550) + script),
+                                            "PING"))
+                            .as("%s", script)
+                            .endsWith("+PONG");
+                }
+            }
+
+            node.kill();
+            node.restart();
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                assertThat(client.call("STRLEN big")).isEqualTo(":60000000");
+            }
+        }
+    }
+
+    private static String eval(String script) {
+        return "EVAL \"" + script + "\" 0";
+    }
+}
