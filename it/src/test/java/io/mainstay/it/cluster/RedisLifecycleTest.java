@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /// Redis keys outlive the node that first stored them, a restore and a recovery.
@@ -78,5 +79,17 @@ class RedisLifecycleTest {
     private void run(String... command) throws Exception {
         CliRunner.Result result = new CliRunner(directory).run(Map.of(), command);
         assertThat(result.exitCode()).as(result.toString()).isZero();
+    }
+
+    @Test
+    void discoveryNamesAMasterWhileTheGroupIsCreatedAndBalanced() throws Exception {
+        try (TestCluster<NodeProcess> cluster = TestCluster.processes(directory, 3)) {
+            cluster.awaitBalanced();
+            for (int i = 0; i < 90; i++) {
+                NodeProcess node = cluster.node(1 + i % 3);
+                assertThat(call(node, "INCR n")).isEqualTo(i + 1L);
+                assertThat(call(node, "CLUSTER SLOTS")).isInstanceOf(List.class);
+            }
+        }
     }
 }

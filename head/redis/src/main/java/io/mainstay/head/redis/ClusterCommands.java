@@ -54,18 +54,19 @@ final class ClusterCommands {
 
     private static void add(
             CommandRouter router, String name, Function<ClusterCommands, Reply> query) {
-        router.add(
+        router.addDeferred(
                 "cluster|" + name,
                 2,
-                (connection, _) -> {
-                    RedisTopology.View view = RedisTopology.of(connection);
-                    Listener master = view.master();
-                    return master == null
-                            ? new Reply.Failure("CLUSTERDOWN this node reaches no leader")
-                            : query.apply(
-                                    new ClusterCommands(
-                                            connection.head().topology(), view, master));
-                });
+                RedisTopology.awaitingMaster(
+                        (connection, _) -> {
+                            RedisTopology.View view = RedisTopology.of(connection);
+                            Listener master = view.master();
+                            return master == null
+                                    ? new Reply.Failure("CLUSTERDOWN this node reaches no leader")
+                                    : query.apply(
+                                            new ClusterCommands(
+                                                    connection.head().topology(), view, master));
+                        }));
     }
 
     private Stream<Listener> masterFirst() {

@@ -3,6 +3,7 @@ package io.mainstay.head.redis;
 import io.mainstay.head.base.ClusterListeners;
 import io.mainstay.head.base.ClusterListeners.Listener;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.keyspace.api.Reply;
 import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Presents the cluster as one master, the leader of the keyspace, and its replicas. Every node
 /// accepts writes, so a client with an outdated master is still served correctly. Thread-safe.
@@ -21,6 +24,11 @@ final class RedisTopology {
             return nodes.stream().filter(node -> !node.equals(master)).toList();
         }
     }
+
+    /// Outlasts a transfer of the leadership, and stays below the timeouts of clients.
+    private static final int MASTER_WAIT_MS = 1_000;
+
+    private static final int MASTER_POLL_MS = 25;
 
     private final ClusterListeners cluster;
     private final IntSupplier leader;
@@ -98,5 +106,30 @@ final class RedisTopology {
 
     static View of(RedisConnection connection) {
         return connection.head().topology().view(connection.channel().localAddress());
+    }
+
+    /// Delays a query briefly while there is no master, because an error fails a client's start.
+    static ServerCommand.Deferred awaitingMaster(ServerCommand.Immediate query) {
+        return (connection, args) ->
+                pollMaster(connection, MASTER_WAIT_MS, () -> query.run(connection, args));
+    }
+
+    private static void pollMaster(
+            RedisConnection connection, int remainingMs, Supplier<Reply> query) {
+        if (!connection.channel().isActive()) {
+            connection.finish(null);
+            return;
+        }
+        Reply reply = query.get();
+        if (reply instanceof Reply.Failure && remainingMs > 0) {
+            connection
+                    .loop()
+                    .schedule(
+                            () -> pollMaster(connection, remainingMs - MASTER_POLL_MS, query),
+                            MASTER_POLL_MS,
+                            TimeUnit.MILLISECONDS);
+        } else {
+            connection.finish(reply);
+        }
     }
 }

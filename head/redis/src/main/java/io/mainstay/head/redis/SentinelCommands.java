@@ -55,23 +55,24 @@ final class SentinelCommands {
             String name,
             int arity,
             BiFunction<SentinelCommands, String, Reply> query) {
-        router.add(
+        router.addDeferred(
                 "sentinel|" + name,
                 arity,
-                (connection, args) -> {
-                    RedisTopology.View view = RedisTopology.of(connection);
-                    Listener master = view.master();
-                    byte[] masterName = args[args.length - 1];
-                    if (masterName.length > SentinelWatch.MAX_NAME_BYTES) {
-                        return Replies.error("No such master with that name");
-                    }
-                    // An error makes the client ask its next Sentinel.
-                    return master == null
-                            ? new Reply.Failure("NOQUORUM this node reaches no leader")
-                            : query.apply(
-                                    new SentinelCommands(connection, view, master),
-                                    Bytes.latin1(masterName));
-                },
+                RedisTopology.awaitingMaster(
+                        (connection, args) -> {
+                            RedisTopology.View view = RedisTopology.of(connection);
+                            Listener master = view.master();
+                            byte[] masterName = args[args.length - 1];
+                            if (masterName.length > SentinelWatch.MAX_NAME_BYTES) {
+                                return Replies.error("No such master with that name");
+                            }
+                            // An error makes the client ask its next Sentinel.
+                            return master == null
+                                    ? new Reply.Failure("NOQUORUM this node reaches no leader")
+                                    : query.apply(
+                                            new SentinelCommands(connection, view, master),
+                                            Bytes.latin1(masterName));
+                        }),
                 ON_SENTINEL_PORT);
     }
 
