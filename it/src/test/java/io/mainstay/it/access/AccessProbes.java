@@ -183,6 +183,7 @@ final class AccessProbes {
         return Stream.of(
                         basic(),
                         new RemotingProbes(node).all(),
+                        new RocketMqGrpcProbes(node).all(),
                         new NacosProbes(node).all(),
                         new RedisProbes(node).all())
                 .flatMap(List::stream)

@@ -27,7 +27,8 @@ class AuthorizationMatrixTest {
         StringBuilder table = new StringBuilder("| Listener | Request |");
         List.of(Role.values()).forEach(role -> table.append(' ').append(role).append(" |"));
         table.append("\n|---|---|").append("---|".repeat(Role.values().length)).append('\n');
-        try (SecuredNode node = new SecuredNode(directory, Map.of())) {
+        try (SecuredNode node =
+                new SecuredNode(directory, Map.of("rocketmq-grpc.enabled", "true"))) {
             for (Role role : Role.values()) {
                 node.createUser(unbound(role), role.name());
                 node.permit(unbound(role));

@@ -20,13 +20,18 @@ record RemotingProbes(SecuredNode node) {
 
     /// Gives the user an access key, and connects with it.
     static RemotingWireClient connect(SecuredNode node, String user) throws Exception {
+        String key = createKey(node, user);
+        return new RemotingWireClient("127.0.0.1:" + node.port("rocketmq"))
+                .signedWith(key, SecuredNode.PASSWORD);
+    }
+
+    static String createKey(SecuredNode node, String user) throws Exception {
         node.asRoot(
                 "http",
                 "PUT",
                 "/api/v1/access-keys/key-of-" + user,
                 "{'user':'%s','secret':'%s'}".formatted(user, SecuredNode.PASSWORD));
-        return new RemotingWireClient("127.0.0.1:" + node.port("rocketmq"))
-                .signedWith("key-of-" + user, SecuredNode.PASSWORD);
+        return "key-of-" + user;
     }
 
     List<Probe> all() {
