@@ -109,9 +109,10 @@ class RemotingClusterTest {
         assertThat(there.nextResponse().getCode()).isZero();
 
         here.heartbeat("c" + round, "tx" + round, "orders");
-        here.send("halves", "TRAN_MSG:true,UNIQ_KEY:u,PGROUP:tx" + round, "half");
+        // The unique key selects queue 0.
+        here.send("halves", "TRAN_MSG:true,UNIQ_KEY:h,PGROUP:tx" + round, "half");
         String id = here.awaitRequest(39).getExtFields().get("commitLogOffset");
-        assertThat(there.call(37, "commitOrRollback=8&msgId=u&commitLogOffset=" + id).getCode())
+        assertThat(there.call(37, "commitOrRollback=8&msgId=h&commitLogOffset=" + id).getCode())
                 .isZero();
         assertThat(there.poll("halves", round)).hasSize(1);
     }

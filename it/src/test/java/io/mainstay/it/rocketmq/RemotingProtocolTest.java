@@ -118,6 +118,21 @@ class RemotingProtocolTest {
     }
 
     @Test
+    void halfMessageThatIsResentToAnotherQueueIsDeliveredOnce() throws Exception {
+        // The unique key selects queue 0.
+        String fields = sendFields("resent", "TRAN_MSG:true,UNIQ_KEY:h");
+        int queue = 0;
+        for (String body : List.of("same", "same", "changed")) {
+            long id =
+                    RemotingWireClient.idOf(
+                            wire.call(310, fields + "&e=" + ++queue + "&g=" + queue, body));
+            assertThat(wire.call(37, "commitOrRollback=8&msgId=h&commitLogOffset=" + id).getCode())
+                    .isZero();
+        }
+        assertThat(wire.poll("resent", 1)).map(StockClients::body).containsExactly("changed");
+    }
+
+    @Test
     void kafkaReadsMessagesAndRocketMqReadsCommittedRecords() throws Exception {
         wire.send("shop%orders", "TAGS:paid,KEYS:o1", "from rocketmq");
         try (var producer =

@@ -77,6 +77,7 @@ public record RpcMethod<Q, A>(
         public static final int TOPIC_LIST_GROUPS = 146;
         public static final int HELD_READ = 170;
         public static final int HELD_CHECK = 171;
+        public static final int WALL_CLOCK = 172;
         public static final int TOPIC_COMMIT_OFFSETS = 174;
         public static final int TOPIC_FETCH_OFFSET = 175;
         public static final int ROCKETMQ_MEMBERS = 176;

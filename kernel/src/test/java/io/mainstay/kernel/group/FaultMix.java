@@ -151,9 +151,8 @@ public final class FaultMix {
                 });
     }
 
-    /// Keeps the nodes' clocks within a millisecond of each other.
-    public FaultMix withoutClockSkew() {
-        clockSkewMs = 1;
+    /// Keeps the nodes' clocks skewed, but steps them by at most a millisecond.
+    public FaultMix withConstantSkew() {
         clockJumpMs = 1;
         return this;
     }

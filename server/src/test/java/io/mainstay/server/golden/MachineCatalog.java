@@ -32,6 +32,7 @@ import io.mainstay.kernel.tier.OwnerId;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TierCommand;
 import io.mainstay.kernel.tier.TierMachine;
+import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.service.KeyspaceInternals;
@@ -219,6 +220,8 @@ final class MachineCatalog {
                                                     13,
                                                     false,
                                                     500,
+                                                    new ClockReading(
+                                                            1_700_000_000_150L, 1_700_000_000_250L),
                                                     List.of(10L),
                                                     List.of(new PopCommand.Parked(12, 3, 9)),
                                                     List.of()))),

@@ -10,6 +10,8 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -43,6 +45,7 @@ public final class Broker implements AutoCloseable {
     final OffsetCommitter offsets;
     final BrokerMetrics metrics = new BrokerMetrics();
 
+    private final ClusterClock clusterClock;
     private final TopicNamespaces namespaces;
     private final BrokerSettings settings;
     private final BooleanSupplier isFinalized;
@@ -61,6 +64,7 @@ public final class Broker implements AutoCloseable {
             BooleanSupplier isFinalized) {
         this.isFinalized = isFinalized;
         clock = platform.clock();
+        clusterClock = services.get(ClusterClock.class);
         settings = BrokerSettings.of(values);
         namespaces = services.get(TopicNamespaces.class);
         held = services.get(HeldRecords.class);
@@ -119,6 +123,12 @@ public final class Broker implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    /// Returns the time up to which timers are due.
+    long reachedMs() {
+        ClockReading reading = clusterClock.read();
+        return reading.reachedMs(reading.localMs());
     }
 
     CompletableFuture<GroupAdmission> checkQuota(GroupKey key, GroupQuota quota) {

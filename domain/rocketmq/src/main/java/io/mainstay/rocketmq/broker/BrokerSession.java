@@ -191,7 +191,7 @@ public final class BrokerSession {
         Hold hold = null;
         for (Message message : messages) {
             Message.checkBodySize(message.body());
-            hold = HoldPolicy.of(message, broker.clock.wallMs(), broker.settings().firstCheckMs());
+            hold = HoldPolicy.of(message, broker::reachedMs, broker.settings().firstCheckMs());
             if (hold != null && messages.size() > 1) {
                 throw BrokerException.invalidMessage(
                         "A batch cannot have delayed or transactional messages");
@@ -202,7 +202,15 @@ public final class BrokerSession {
                 messages.size(),
                 hold == null
                         ? broker.writer().append(topic, queue, messages)
-                        : broker.writer().hold(topic, queue, messages.getFirst(), hold));
+                        : broker.writer()
+                                .hold(
+                                        topic,
+                                        hold.half()
+                                                ? HoldPolicy.queueOfHalf(
+                                                        messages.getFirst(), topic.partitions())
+                                                : queue,
+                                        messages.getFirst(),
+                                        hold));
     }
 
     private static CompletableFuture<SendReceipt> counting(

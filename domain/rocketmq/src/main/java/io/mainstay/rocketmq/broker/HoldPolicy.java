@@ -1,18 +1,27 @@
 package io.mainstay.rocketmq.broker;
 
+import io.mainstay.common.FieldWriter;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.topics.api.Hold;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Decides from a new message's properties whether it is held. The properties of a stored message never delay it again.
 final class HoldPolicy {
     private static final int[] LEVEL_SECONDS = {
         1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200
     };
+
+    /// The Java client adds this after a successful send, so the application is reusing the message.
+    private static final String EARLIER_TRANSACTION = "__transactionId__";
 
     private HoldPolicy() {}
 
@@ -21,7 +30,7 @@ final class HoldPolicy {
     }
 
     /// Returns `null` if the message is delivered at once.
-    static @Nullable Hold of(Message message, long nowMs, long firstCheckMs) {
+    static @Nullable Hold of(Message message, LongSupplier nowMs, long firstCheckMs) {
         Hold delay = delayOf(message, nowMs);
         // Old clients leave the mark on a consumed message that they send for a retry.
         if (!Boolean.parseBoolean(message.property(Message.TRANSACTIONAL))
@@ -38,10 +47,34 @@ final class HoldPolicy {
         long seconds = number(message, Message.FIRST_CHECK_SECONDS);
         return Hold.halfMessage(
                 seconds > 0 ? TimeUnit.SECONDS.toMillis(seconds) : firstCheckMs,
-                Hold.tokenOf(message.uniqueKey()));
+                Hold.tokenOf(message.uniqueKey()),
+                fingerprintOf(message));
     }
 
-    private static @Nullable Hold delayOf(Message message, long nowMs) {
+    /// Covers the content, because a message object that is changed and sent again keeps its unique key.
+    private static long fingerprintOf(Message message) {
+        if (message.property(EARLIER_TRANSACTION) != null) {
+            return 0;
+        }
+        FieldWriter content = new FieldWriter(256).number(message.flag());
+        new TreeMap<>(message.properties())
+                .forEach((name, value) -> content.text(name).text(value));
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(content.number(message.body().length).finish());
+            return ByteBuffer.wrap(digest.digest(message.body())).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("The JDK lacks the required algorithm SHA-256", e);
+        }
+    }
+
+    /// Returns the queue in which all copies of a half message meet. Clients resend to another one.
+    static int queueOfHalf(Message message, int queues) {
+        String key = message.properties().getOrDefault(Message.SHARDING_KEY, message.uniqueKey());
+        return Math.abs(key.hashCode() % queues);
+    }
+
+    private static @Nullable Hold delayOf(Message message, LongSupplier nowMs) {
         long level = number(message, Message.DELAY_LEVEL);
         long delayMs;
         if (level > 0) {
@@ -52,7 +85,9 @@ final class HoldPolicy {
             delayMs = number(message, Message.DELAY_MS);
         } else {
             long atMs = number(message, Message.DELIVER_AT_MS);
-            return atMs > nowMs ? Hold.until(atMs, Hold.tokenOf(message.uniqueKey())) : null;
+            return atMs > 0 && atMs > nowMs.getAsLong()
+                    ? Hold.until(atMs, Hold.tokenOf(message.uniqueKey()))
+                    : null;
         }
         return delayMs > 0 ? Hold.delay(delayMs, Hold.tokenOf(message.uniqueKey())) : null;
     }

@@ -155,6 +155,7 @@ final class BatchTaker {
                         next,
                         isOrdered(),
                         request.push() == null ? request.invisibleMs() : LeaseRenewer.LEASE_MS,
+                        consumers.store.clusterClock().read(),
                         offsets,
                         parked,
                         List.copyOf(skipped));

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.Result;
+import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.pop.state.CursorView;
@@ -34,6 +36,7 @@ record CursorStore(
         ReplicatedService<PopMachine, PopReply> service,
         Function<String, ConditionalOffsets> offsets,
         Clock clock,
+        ClusterClock clusterClock,
         RandomGenerator random) {
     private static final Pattern METADATA = Pattern.compile("pop:(\\d{1,18})");
 
@@ -53,9 +56,10 @@ record CursorStore(
     }
 
     CompletableFuture<CursorView> view(GroupQueue queue, int topic, List<Long> otherFilters) {
-        // A take is checked against the raft group's time, which a replica knows best.
+        ClockReading reading = clusterClock.read();
         var replica = service.serving(queue.raftGroup());
-        long timeMs = replica == null ? clock.wallMs() : replica.group().timeMs();
+        long timeMs =
+                reading.reachedMs(replica == null ? reading.localMs() : replica.group().timeMs());
         CompletableFuture<CursorView> view = new CompletableFuture<>();
         service.read(
                 queue.raftGroup(),
@@ -84,7 +88,12 @@ record CursorStore(
         return write(
                         queue.raftGroup(),
                         new PopCommand.Settle(
-                                queue.key(), receipt, settlement, invisibleMs, messages))
+                                queue.key(),
+                                receipt,
+                                settlement,
+                                invisibleMs,
+                                clusterClock.read(),
+                                messages))
                 .thenApply(PopReply::status);
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
@@ -76,11 +77,14 @@ public final class PopConsumers {
     /// @param topics the view of the cluster
     public PopConsumers(
             Platform platform,
+            ClusterClock clusterClock,
             ServiceRuntime runtime,
             ReplicatedService<PopMachine, PopReply> service,
             Function<String, ConditionalOffsets> offsets,
             Supplier<TopicsView> topics) {
-        this.store = new CursorStore(service, offsets, platform.clock(), platform.random());
+        this.store =
+                new CursorStore(
+                        service, offsets, platform.clock(), clusterClock, platform.random());
         this.leases = new LeaseRenewer(store);
         this.topics = topics;
         service.start(runtime);

@@ -14,6 +14,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.rocketmq.admin.BrokerAdmin;
 import io.mainstay.rocketmq.admin.SubscriptionConflicts;
 import io.mainstay.rocketmq.api.NodeEndpoints;
@@ -85,6 +86,7 @@ public final class RocketMqDomain implements Domain {
         var consumers =
                 new PopConsumers(
                         context.platform(),
+                        context.services().get(ClusterClock.class),
                         context.services().get(ServiceRuntime.class),
                         cursors,
                         name -> namespaces.in(name).conditionalOffsets(),

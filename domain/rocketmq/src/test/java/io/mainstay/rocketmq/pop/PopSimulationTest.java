@@ -17,6 +17,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.MessageFilter;
@@ -51,7 +52,8 @@ import java.util.stream.Collectors;
 /// - A FIFO group processes each queue in order.
 /// - After the faults, every group's offsets reach the ends of its queues.
 class PopSimulationTest {
-    private static final Supplier<FaultMix> EVERY_FAULT = () -> FaultMix.withGoodClocks(10_000, 80);
+    private static final Supplier<FaultMix> EVERY_FAULT =
+            () -> FaultMix.withGoodClocks(10_000, 80).withConstantSkew();
 
     private int acksDuringFaults;
 
@@ -173,11 +175,14 @@ class PopSimulationTest {
             Node(SimHost host) {
                 this.host = host;
                 loop = host.eventLoop(100_000);
-                ServiceRuntime runtime =
-                        host.startRuntime(new PeerRpc(links.link(host)), group -> group);
+                PeerRpc rpc = new PeerRpc(links.link(host));
+                ServiceRuntime runtime = host.startRuntime(rpc, group -> group);
+                var clusterClock = new ClusterClock(host.platform().clock(), rpc, () -> true);
+                runtime.every(ServiceRuntime.TICK, clusterClock::tick);
                 consumers =
                         new PopConsumers(
                                 host.platform(),
+                                clusterClock,
                                 runtime,
                                 services.get(host),
                                 _ -> this,
@@ -275,7 +280,10 @@ class PopSimulationTest {
                                                             failure);
                                                     if (batch != null) {
                                                         group.onReceived(
-                                                                batch, askedNanos, INVISIBLE_MS);
+                                                                batch,
+                                                                askedNanos,
+                                                                host.nanos(),
+                                                                INVISIBLE_MS);
                                                         batch.stream()
                                                                 .takeWhile(_ -> !isFaulty(8))
                                                                 .forEach(

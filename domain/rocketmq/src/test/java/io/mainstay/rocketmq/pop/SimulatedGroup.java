@@ -37,12 +37,14 @@ final class SimulatedGroup {
     /// The ids of the messages that were processed, or moved to another topic, since the last reset.
     final Set<Long> handled = new HashSet<>();
 
-    /// The time of each confirmed ack, by message id.
+    /// By message id: the time of a confirmed ack, and the latest delivery with the earliest end of its invisibility.
     final Map<Long, Long> ackedNanos = new HashMap<>();
 
-    private final Map<Long, Long> lastTakenMs = new HashMap<>();
+    private final Map<Long, Delivery> deliveries = new HashMap<>();
     private boolean wasReset;
     private long lastId;
+
+    private record Delivery(long receipt, long invisibleUntilNanos) {}
 
     SimulatedGroup(String name, int number, boolean isOrdered, String... filters) {
         this.name = name;
@@ -87,7 +89,7 @@ final class SimulatedGroup {
         }
     }
 
-    void onReceived(List<PoppedMessage> batch, long askedNanos, long invisibleMs) {
+    void onReceived(List<PoppedMessage> batch, long askedNanos, long nowNanos, long invisibleMs) {
         for (PoppedMessage message : wasReset ? List.<PoppedMessage>of() : batch) {
             long id = message.stored().id();
             require(
@@ -95,15 +97,23 @@ final class SimulatedGroup {
                     "%s got message %d after its ack",
                     name,
                     id);
-            // A receipt contains the raft group's time. The nodes' clocks are skewed against real
-            // time.
-            long takenMs = message.handle().receipt() >> 10;
-            Long before = lastTakenMs.put(id, takenMs);
+            Delivery before =
+                    deliveries.put(
+                            id,
+                            new Delivery(
+                                    message.handle().receipt(),
+                                    // Clocks count whole milliseconds.
+                                    askedNanos + (invisibleMs - 3) * MS));
             require(
-                    before == null || Math.abs(takenMs - before) >= invisibleMs,
-                    "%s got message %d while it was invisible",
+                    before == null
+                            || before.receipt() > message.handle().receipt()
+                            || before.invisibleUntilNanos() <= nowNanos,
+                    "%s got message %d while it was invisible: %s, now %d ns with receipt %d",
                     name,
-                    id);
+                    id,
+                    before,
+                    nowNanos,
+                    message.handle().receipt());
         }
     }
 

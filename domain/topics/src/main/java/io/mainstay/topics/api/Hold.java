@@ -6,12 +6,17 @@ package io.mainstay.topics.api;
 /// @param notBeforeMs Unix time
 /// @param delayMs counted from the time at which the batch is stored
 /// @param token a later decision must present the same one; see [#tokenOf]
-public record Hold(boolean half, long notBeforeMs, long delayMs, long token) {
+/// @param fingerprint of half messages with the same one, a partition appends only one; 0 for none
+public record Hold(boolean half, long notBeforeMs, long delayMs, long token, long fingerprint) {
     /// In a decision, matches every token. For operators.
     public static final long ANY_TOKEN = 0;
 
     /// The latest due time, in the year 10889. Later times are capped.
     public static final long MAX_DUE_MS = (1L << 48) - 1;
+
+    public Hold(boolean half, long notBeforeMs, long delayMs, long token) {
+        this(half, notBeforeMs, delayMs, token, 0);
+    }
 
     public static Hold until(long timeMs, long token) {
         return new Hold(false, timeMs, 0, token);
@@ -21,8 +26,8 @@ public record Hold(boolean half, long notBeforeMs, long delayMs, long token) {
         return new Hold(false, 0, delayMs, token);
     }
 
-    public static Hold halfMessage(long firstCheckDelayMs, long token) {
-        return new Hold(true, 0, firstCheckDelayMs, token);
+    public static Hold halfMessage(long firstCheckDelayMs, long token, long fingerprint) {
+        return new Hold(true, 0, firstCheckDelayMs, token, fingerprint);
     }
 
     /// Derives a token from the client's own id of a message (FNV-1a). It stops a decision with a
@@ -36,8 +41,9 @@ public record Hold(boolean half, long notBeforeMs, long delayMs, long token) {
     }
 
     /// Also counts the delay from a wall-clock time, because a raft group's clock may be catching up.
+    /// Checks use only the raft group's clock.
     public Hold startingAt(long wallMs) {
-        return delayMs <= 0 ? this : new Hold(half, dueMs(wallMs), delayMs, token);
+        return half || delayMs <= 0 ? this : new Hold(false, dueMs(wallMs), delayMs, token);
     }
 
     /// Returns the due time of a batch that is stored at `nowMs`, which is never in the past.

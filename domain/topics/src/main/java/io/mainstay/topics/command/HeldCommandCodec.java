@@ -21,11 +21,11 @@ import java.util.List;
 ///                          | release: like an append, with the held number as the batch's base offset
 ///                          | decide:  decision (1) | number (8) | token (8) | delayMs (8)
 /// part: hold | length (4) | batch
-/// hold: 1, or 2 for a half message (1) | notBeforeMs (8) | delayMs (8) | token (8)
+/// hold: 1, or 2 for a half message (1) | notBeforeMs (8) | delayMs (8) | token (8) | fingerprint (8)
 /// ```
 /// The header of a large defer has one empty part, whose batch is the command's payload.
 public final class HeldCommandCodec {
-    public static final int HOLD_BYTES = 1 + 3 * Long.BYTES;
+    public static final int HOLD_BYTES = 1 + 4 * Long.BYTES;
 
     static final byte DEFER = 17;
     static final byte RELEASE = 18;
@@ -42,11 +42,12 @@ public final class HeldCommandCodec {
         return to.put(hold.half() ? HALF : DELAYED)
                 .putLong(hold.notBeforeMs())
                 .putLong(hold.delayMs())
-                .putLong(hold.token());
+                .putLong(hold.token())
+                .putLong(hold.fingerprint());
     }
 
     public static Hold readHold(ByteBuffer in) {
-        return new Hold(in.get() == HALF, in.getLong(), in.getLong(), in.getLong());
+        return new Hold(in.get() == HALF, in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
     public static int deferBytes(DeferredBatch deferred) {

@@ -3,6 +3,7 @@ package io.mainstay.topics.command;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.timer.ClockReading;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,13 +20,19 @@ public record QueueLockCommand(
         List<Long> partitions,
         long source,
         long request,
-        long remainingMs) {
+        long remainingMs,
+        ClockReading clock) {
     public static final int LEVEL = FormatLevel.V0_3;
 
     public ByteBuffer encode() {
         FieldWriter out = new FieldWriter(128).flag(unlock).text(group).text(client);
         FieldLists.write(out, partitions, FieldWriter::number);
-        return out.number(source).number(request).number(remainingMs).finish();
+        return out.number(source)
+                .number(request)
+                .number(remainingMs)
+                .number(clock.earliestMs())
+                .number(clock.localMs())
+                .finish();
     }
 
     public static QueueLockCommand decode(int version, ByteBuffer bytes) {
@@ -38,6 +45,7 @@ public record QueueLockCommand(
                 FieldLists.read(in, FieldReader::number),
                 in.number(),
                 in.number(),
-                in.number());
+                in.number(),
+                new ClockReading(in.number(), in.number()));
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.state.HeldBatches;
 import io.mainstay.topics.state.PartitionsMachine;
@@ -24,6 +25,7 @@ final class DueBatchPoller {
     record Due(long partition, HeldEntry entry) {}
 
     private final Replica<PartitionsMachine, AppendOutcome> replica;
+    private final ClusterClock clock;
     private final boolean forCheck;
     private final Function<List<Due>, CompletableFuture<Boolean>> handler;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -37,9 +39,11 @@ final class DueBatchPoller {
     /// @param handler called on the apply thread; its result is whether to poll again at once
     DueBatchPoller(
             Replica<PartitionsMachine, AppendOutcome> replica,
+            ClusterClock clock,
             boolean forCheck,
             Function<List<Due>, CompletableFuture<Boolean>> handler) {
         this.replica = replica;
+        this.clock = clock;
         this.forCheck = forCheck;
         this.handler = handler;
     }
@@ -49,15 +53,22 @@ final class DueBatchPoller {
         if (summaries.isEmpty() || running.get() || !replica.isLeader()) {
             return;
         }
-        long nowMs = replica.group().timeMs();
+        long nowMs = nowMs();
         if (summaries.values().stream().anyMatch(summary -> isDue(summary, nowMs))
                 && running.compareAndSet(false, true)) {
             replica.group().execute(this::runRound, () -> running.set(false));
         }
     }
 
+    private long nowMs() {
+        long groupMs = replica.group().timeMs();
+        return forCheck ? groupMs : clock.read().reachedMs(groupMs);
+    }
+
     private boolean isDue(HeldSummary summary, long nowMs) {
-        return (forCheck ? summary.nextCheckMs() : summary.nextReleaseMs()) <= nowMs;
+        return forCheck
+                ? summary.nextCheckMs() <= nowMs
+                : summary.hasCommits() || summary.nextReleaseMs() <= nowMs;
     }
 
     private void runRound() {
@@ -83,7 +94,7 @@ final class DueBatchPoller {
     }
 
     private void collect(Map<Long, HeldSummary> summaries, List<Due> round) {
-        long nowMs = replica.group().timeMs();
+        long nowMs = nowMs();
         summaries.forEach(
                 (partition, summary) -> {
                     if (hasRoom(round)

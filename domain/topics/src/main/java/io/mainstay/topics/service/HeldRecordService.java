@@ -10,6 +10,7 @@ import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.HeldRecord;
@@ -49,7 +50,7 @@ final class HeldRecordService implements HeldRecords {
     private final LeaderCalls leaders;
     private final IntSupplier formatLevel;
     private final Executor reader;
-    private final Clock clock;
+    private final ClusterClock clusterClock;
     private final HeldReleaser releaser;
     private final HalfMessageChecks checks;
 
@@ -61,14 +62,15 @@ final class HeldRecordService implements HeldRecords {
             @Nullable PeerRpc rpc,
             IntSupplier formatLevel,
             Executor reader,
-            Clock clock) {
+            Clock clock,
+            ClusterClock clusterClock) {
         this.store = store;
         this.partitions = partitions;
         this.leaders = leaders;
         this.formatLevel = formatLevel;
         this.reader = reader;
-        this.clock = clock;
-        this.releaser = new HeldReleaser(store, reader, clock);
+        this.clusterClock = clusterClock;
+        this.releaser = new HeldReleaser(store, reader, clock, clusterClock);
         this.checks = new HalfMessageChecks(this, store::topics, rpc);
     }
 
@@ -78,10 +80,14 @@ final class HeldRecordService implements HeldRecords {
         partitions.onLeader(
                 leader -> {
                     var replica = leader.replica();
-                    var dueReleases = new DueBatchPoller(replica, false, releaser::run);
+                    var dueReleases =
+                            new DueBatchPoller(replica, clusterClock, false, releaser::run);
                     var dueChecks =
                             new DueBatchPoller(
-                                    replica, true, round -> checks.run(replica.id(), round));
+                                    replica,
+                                    clusterClock,
+                                    true,
+                                    round -> checks.run(replica.id(), round));
                     leader.every(
                             ServiceRuntime.TICK,
                             () -> {
@@ -114,7 +120,12 @@ final class HeldRecordService implements HeldRecords {
             Consumer<AppendOutcome> done) {
         if (isSupported()) {
             store.forwarder()
-                    .append(topic, partition, batch, hold.startingAt(clock.wallMs()), done);
+                    .append(
+                            topic,
+                            partition,
+                            batch,
+                            hold.startingAt(clusterClock.read().localMs()),
+                            done);
         } else {
             done.accept(
                     new AppendOutcome.Rejected(

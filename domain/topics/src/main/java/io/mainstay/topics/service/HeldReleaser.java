@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.journal.UncheckedRange;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.TopicView;
@@ -23,11 +24,13 @@ import java.util.concurrent.atomic.LongAdder;
 final class HeldReleaser {
     private final TopicStoreService store;
     private final Executor reader;
+    private final ClusterClock clusterClock;
     private final ReadFailureLogger failures;
     private final LongAdder released = new LongAdder();
 
     /// @param reader may block
-    HeldReleaser(TopicStoreService store, Executor reader, Clock clock) {
+    HeldReleaser(TopicStoreService store, Executor reader, Clock clock, ClusterClock clusterClock) {
+        this.clusterClock = clusterClock;
         this.store = store;
         this.reader = reader;
         this.failures = new ReadFailureLogger(clock);
@@ -45,6 +48,7 @@ final class HeldReleaser {
     private CompletableFuture<Boolean> releaseAll(List<Due> round) {
         List<CompletableFuture<Boolean>> results = new ArrayList<>();
         long unreadablePartition = -1;
+        long earliestMs = clusterClock.read().earliestMs();
         for (Due due : round) {
             TopicView topic = store.topics().topicOf(due.partition());
             int index = TopicView.indexOf(due.partition());
@@ -53,7 +57,7 @@ final class HeldReleaser {
                 continue;
             }
             try {
-                results.add(release(group, due));
+                results.add(release(group, due, earliestMs));
             } catch (IOException | RuntimeException e) {
                 unreadablePartition = due.partition();
                 failures.onFailure(topic, index, e);
@@ -63,12 +67,12 @@ final class HeldReleaser {
                 .thenApply(_ -> results.stream().anyMatch(CompletableFuture::join));
     }
 
-    private CompletableFuture<Boolean> release(PartitionRaftGroup group, Due due)
+    private CompletableFuture<Boolean> release(PartitionRaftGroup group, Due due, long earliestMs)
             throws IOException {
         ByteBuffer batch = ByteBuffer.wrap(readBatch(group.group(), due.entry()));
         BatchHeader.clearProducer(batch);
         // With its original timestamp, retention could delete the batch before anyone reads it.
-        BatchRules.setLogAppendTime(batch, group.group().timeMs());
+        BatchRules.setLogAppendTime(batch, Math.max(earliestMs, group.group().timeMs()));
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         group.release(
                 due.partition(),

@@ -7,7 +7,8 @@ import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.platform.Clock;
+import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.TopicView;
@@ -62,19 +63,20 @@ final class QueueLockService implements QueueLocks {
     private final ReplicatedService<QueueLocksMachine, List<Long>> locks;
     private final Supplier<TopicsView> topics;
     private final IntSupplier formatLevel;
-    private final Clock clock;
+    private final ClusterClock clock;
     private final long source;
     private final AtomicLong requests = new AtomicLong();
 
     QueueLockService(
             Platform platform,
+            ClusterClock clock,
             ReplicatedService<QueueLocksMachine, List<Long>> locks,
             Supplier<TopicsView> topics,
             IntSupplier formatLevel) {
         this.locks = locks;
         this.topics = topics;
         this.formatLevel = formatLevel;
-        this.clock = platform.clock();
+        this.clock = clock;
         this.source = platform.random().nextLong();
     }
 
@@ -112,7 +114,8 @@ final class QueueLockService implements QueueLocks {
                                             ids,
                                             source,
                                             request,
-                                            remainingMs);
+                                            remainingMs,
+                                            clock.read());
                             CompletableFuture<List<Long>> reply = new CompletableFuture<>();
                             // Consumers need their locks to drain a full disk.
                             locks.write(
@@ -128,7 +131,8 @@ final class QueueLockService implements QueueLocks {
     @Override
     public CompletableFuture<Map<Long, String>> holders(String group, Collection<Long> partitions) {
         Map<Long, String> holders = new ConcurrentSkipListMap<>();
-        long nowMs = clock.wallMs();
+        ClockReading reading = clock.read();
+        long nowMs = reading.reachedMs(reading.localMs());
         return inEachGroup(
                         partitions,
                         (raftGroup, ids) ->

@@ -9,6 +9,7 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
@@ -20,6 +21,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.HeldRecords;
@@ -173,22 +175,35 @@ public final class TopicsDomain implements Domain {
 
     private void startHeldRecordsAndLocks(ServiceRuntime runtime, TopicStoreService topicStore) {
         IntSupplier level = () -> context.placement().placement().level();
+        PeerRpc rpc = context.services().find(PeerRpc.class).orElse(null);
+        var clusterClock =
+                new ClusterClock(
+                        context.platform().clock(),
+                        rpc,
+                        () -> level.getAsInt() >= FormatLevel.V0_3);
+        runtime.every(ServiceRuntime.TICK, clusterClock::tick);
+        context.services().register(ClusterClock.class, clusterClock);
         held =
                 new HeldRecordService(
                         topicStore,
                         data.partitions(),
                         runtime.leaderCalls(),
-                        context.services().find(PeerRpc.class).orElse(null),
+                        rpc,
                         level,
                         newThread("mainstay-held"),
-                        context.platform().clock());
+                        context.platform().clock(),
+                        clusterClock);
         held.start();
         context.services().register(HeldRecords.class, held);
         context.services()
                 .register(
                         QueueLocks.class,
                         new QueueLockService(
-                                context.platform(), data.queueLocks(), topics::view, level));
+                                context.platform(),
+                                clusterClock,
+                                data.queueLocks(),
+                                topics::view,
+                                level));
     }
 
     private void startServices(

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 /// Half messages have odd numbers and their own index, so listing them skips no delayed batches.
 /// The indexes and timers keep their blocks on disk.
 public final class HeldBatches {
-    private static final Timers.Sizing SIZING = new Timers.Sizing(1024, 1024);
+    static final Timers.Sizing SIZING = new Timers.Sizing(1024, 1024);
     private static final int STATE_BITS = 3;
     private static final int CHECKS_BITS = 13;
 
@@ -45,6 +45,8 @@ public final class HeldBatches {
     private final HeldIndex halfIndex;
     private Timers releases;
     private Timers checks;
+    private Timers commits;
+    private final HalfMessageDeduplicator deduplicator;
 
     /// A sorted map from the number, in place of the time, to the [packed][#pack] status. It has the
     /// batches whose status has changed, because the blocks of an index are immutable.
@@ -63,6 +65,8 @@ public final class HeldBatches {
         halfIndex = new HeldIndex(store);
         releases = new Timers(store, SIZING);
         checks = new Timers(store, SIZING);
+        commits = new Timers(store, SIZING);
+        deduplicator = new HalfMessageDeduplicator(store);
         updates = new Timers(store, SIZING);
     }
 
@@ -70,7 +74,15 @@ public final class HeldBatches {
     long add(long timeMs, HeldPart part) {
         Hold hold = part.hold();
         var slot =
-                new HeldIndex.Slot(part.address(), part.bytes(), hold.dueMs(timeMs), hold.token());
+                new HeldIndex.Slot(
+                        part.address(),
+                        part.bytes(),
+                        hold.dueMs(timeMs),
+                        hold.token(),
+                        hold.fingerprint());
+        if (hold.half()) {
+            deduplicator.onStored(hold.fingerprint(), timeMs);
+        }
         long number = hold.half() ? 2 * halfIndex.add(slot) + 1 : 2 * delayedIndex.add(slot);
         schedule(initialStatus(number, slot));
         return number;
@@ -104,8 +116,18 @@ public final class HeldBatches {
 
     /// Visits the batches that are due for a check, or for release, until `visitor` returns false.
     public void forEachDue(boolean forCheck, long nowMs, Predicate<HeldEntry> visitor) {
-        (forCheck ? checks : releases)
-                .forEach(timer -> timer.dueMs() <= nowMs && visitor.test(get(timer.key())));
+        boolean[] hasRoom = {true};
+        if (!forCheck) {
+            commits.forEach(
+                    timer -> {
+                        hasRoom[0] = visitor.test(get(timer.key()));
+                        return hasRoom[0];
+                    });
+        }
+        if (hasRoom[0]) {
+            (forCheck ? checks : releases)
+                    .forEach(timer -> timer.dueMs() <= nowMs && visitor.test(get(timer.key())));
+        }
     }
 
     /// See [HeldRecords#list].
@@ -126,7 +148,7 @@ public final class HeldBatches {
     /// Removes a batch if it is due and the next in order, so that a release is neither repeated
     /// nor overtakes one that was lost.
     boolean release(long timeMs, long number) {
-        List<Timer> first = releases.due(timeMs, 1);
+        List<Timer> first = ((number & 1) == 0 ? releases : commits).due(timeMs, 1);
         if (first.isEmpty() || first.getFirst().key() != number) {
             return false;
         }
@@ -156,8 +178,18 @@ public final class HeldBatches {
         }
         long dueMs = Hold.delay(command.delayMs(), 0).dueMs(timeMs);
         switch (command.decision()) {
-            case ROLL_BACK, RECALL -> remove(old);
-            case COMMIT -> update(old, State.COMMITTED, timeMs, old.checks());
+            case RECALL -> remove(old);
+            case ROLL_BACK -> {
+                deduplicator.onRolledBack(fingerprintOf(old));
+                remove(old);
+            }
+            case COMMIT -> {
+                if (deduplicator.commit(fingerprintOf(old), timeMs)) {
+                    update(old, State.COMMITTED, timeMs, old.checks());
+                } else {
+                    remove(old);
+                }
+            }
             case RESCHEDULE ->
                     update(old, old.state().isUndecided() ? State.HALF : State.DELAYED, dueMs, 0);
             case CHECK_SENT -> update(old, State.HALF, dueMs, old.checks() + 1);
@@ -165,6 +197,11 @@ public final class HeldBatches {
             case CHECK_SKIPPED -> update(old, State.HALF, dueMs, old.checks());
         }
         return true;
+    }
+
+    private long fingerprintOf(HeldRecord half) {
+        return Check.present(halfIndex.find(half.number() >> 1), "The half message is not indexed")
+                .fingerprint();
     }
 
     private void update(HeldRecord old, State state, long dueMs, int sent) {
@@ -194,7 +231,11 @@ public final class HeldBatches {
     }
 
     private Timers timersOf(HeldRecord status) {
-        return status.state().isUndecided() ? checks : releases;
+        return switch (status.state()) {
+            case DELAYED -> releases;
+            case COMMITTED -> commits;
+            case HALF, UNRESOLVED -> checks;
+        };
     }
 
     private void count(HeldRecord status, long sign) {
@@ -231,7 +272,13 @@ public final class HeldBatches {
 
     HeldSummary summary() {
         if (summary == null) {
-            summary = new HeldSummary(counts, releases.nextDueMs(), checks.nextDueMs());
+            long commitMs = commits.nextDueMs();
+            summary =
+                    new HeldSummary(
+                            counts,
+                            Math.min(commitMs, releases.nextDueMs()),
+                            checks.nextDueMs(),
+                            commitMs != Long.MAX_VALUE);
         }
         return summary;
     }
@@ -252,7 +299,8 @@ public final class HeldBatches {
     void forEachHandle(LongConsumer each) {
         delayedIndex.forEachHandle(each);
         halfIndex.forEachHandle(each);
-        List.of(releases, checks, updates).forEach(timers -> timers.forEachHandle(each));
+        deduplicator.forEachHandle(each);
+        List.of(releases, checks, commits, updates).forEach(timers -> timers.forEachHandle(each));
     }
 
     /// @param withHandles false for a digest
@@ -265,7 +313,9 @@ public final class HeldBatches {
         if (withHandles) {
             delayedIndex.write(out);
             halfIndex.write(out);
-            List.of(releases, checks, updates).forEach(timers -> timers.write(out::put, true));
+            deduplicator.write(out);
+            List.of(releases, checks, commits, updates)
+                    .forEach(timers -> timers.write(out::put, true));
         }
     }
 
@@ -276,8 +326,10 @@ public final class HeldBatches {
         held.checksum = in.getLong();
         held.delayedIndex.read(in);
         held.halfIndex.read(in);
+        held.deduplicator.read(in);
         held.releases = Timers.read(in, store, SIZING);
         held.checks = Timers.read(in, store, SIZING);
+        held.commits = Timers.read(in, store, SIZING);
         held.updates = Timers.read(in, store, SIZING);
         return held;
     }

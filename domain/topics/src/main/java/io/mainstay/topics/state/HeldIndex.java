@@ -21,10 +21,10 @@ import java.util.function.LongConsumer;
 /// with its last batch. Apply thread only.
 final class HeldIndex {
     private static final int BLOCK_SLOTS = 512;
-    private static final int LONGS_PER_SLOT = 4;
+    private static final int LONGS_PER_SLOT = 5;
 
     /// @param dueMs the due time with which the batch was stored
-    record Slot(long address, int bytes, long dueMs, long token) {}
+    record Slot(long address, int bytes, long dueMs, long token, long fingerprint) {}
 
     private static final class Block {
         final long first;
@@ -67,6 +67,7 @@ final class HeldIndex {
         block.longs[at + 1] = slot.bytes;
         block.longs[at + 2] = slot.dueMs;
         block.longs[at + 3] = slot.token;
+        block.longs[at + 4] = slot.fingerprint;
         block.live.set(index);
         if (index == BLOCK_SLOTS - 1) {
             block.handle = store.put(block.longs);
@@ -96,7 +97,8 @@ final class HeldIndex {
         }
         long[] longs = block.handle == 0 ? block.longs : cached;
         int at = index * LONGS_PER_SLOT;
-        return new Slot(longs[at], (int) longs[at + 1], longs[at + 2], longs[at + 3]);
+        return new Slot(
+                longs[at], (int) longs[at + 1], longs[at + 2], longs[at + 3], longs[at + 4]);
     }
 
     /// Returns the lowest sequence number in use from `from` on; -1 if there is none.

@@ -216,7 +216,9 @@ public final class PartitionsMachine
             case Defer defer -> append(defer.partition(), p -> defer(timeMs, p, defer));
             case Release(long number, Append copy) -> {
                 HeldBatches batches = held.get(copy.partition());
-                yield batches != null && batches.release(timeMs, number)
+                // The raft group's time may be behind all clocks after a failover.
+                long releaseMs = Math.max(timeMs, copy.header().maxTimestampMs());
+                yield batches != null && batches.release(releaseMs, number)
                         ? append(copy.partition(), p -> p.store(timeMs, copy))
                         : NOT_HELD;
             }

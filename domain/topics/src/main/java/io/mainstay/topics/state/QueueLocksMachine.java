@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Stores the queue locks on the partitions of one raft group. The reply lists the partitions that
-/// were granted. Leases expire by the raft group's clock, which a failover does not advance.
+/// were granted. Leases expire by the earliest clock of the cluster, so skew does not shorten them.
 ///
 /// An unlock may be applied after a newer lock of the same client, if its node was paused or its
 /// proposal delayed. It therefore shortens only the leases that its own process requested before it.
@@ -52,7 +52,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     public Applied<List<Long>> apply(long offset, long timeMs, QueueLockCommand command) {
         if (timeMs - purgedMs >= PURGE_INTERVAL_MS) {
             purgedMs = timeMs;
-            leases.values().removeIf(lease -> lease.endMs() <= timeMs);
+            leases.values().removeIf(lease -> lease.endMs() <= command.clock().reachedMs(timeMs));
         }
         List<Long> granted = new ArrayList<>();
         for (long partition : command.partitions()) {
@@ -67,11 +67,11 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     }
 
     private boolean lock(Key key, long timeMs, QueueLockCommand command) {
-        Lease old = current(key, timeMs);
+        Lease old = current(key, command.clock().reachedMs(timeMs));
         if (old == null ? leases.size() >= MAX_LOCKS : !old.client.equals(command.client())) {
             return false;
         }
-        long untilMs = timeMs + command.remainingMs();
+        long untilMs = command.clock().endMs(timeMs, command.remainingMs());
         if (old != null && old.source == command.source()) {
             long request = Math.max(old.request, command.request());
             leases.put(
@@ -97,12 +97,13 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     }
 
     private void unlock(Key key, long timeMs, QueueLockCommand command) {
-        Lease old = current(key, timeMs);
+        Lease old = current(key, command.clock().reachedMs(timeMs));
         if (old != null
                 && old.client.equals(command.client())
                 && old.source == command.source()
                 && old.request < command.request()) {
-            long untilMs = Math.min(old.untilMs, timeMs + command.remainingMs());
+            long untilMs =
+                    Math.min(old.untilMs, command.clock().endMs(timeMs, command.remainingMs()));
             leases.put(
                     key,
                     new Lease(

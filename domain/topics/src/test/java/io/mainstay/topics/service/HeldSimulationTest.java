@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Runs held records and queue locks under crashes, network partitions, leader changes, replica
-/// moves and rejected writes.
+/// moves, clock skew and rejected writes.
 ///
 /// - An acknowledged message is appended exactly once, unless it is recalled or rolled back.
 /// - A half message is appended only after a commit, and takes only one decision.
@@ -86,7 +86,7 @@ class HeldSimulationTest {
                 "domain/topics HeldSimulationTest#" + test,
                 2,
                 nodes,
-                () -> faults.get().withoutClockSkew(),
+                () -> faults.get().withConstantSkew(),
                 () -> {
                     countLastRun();
                     last = new Clients(false);

@@ -17,6 +17,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
@@ -54,6 +55,7 @@ final class SimulatedBroker {
     final Map<Integer, PartitionsMachine> partitions =
             data.partitions().perReplica(Replica::machine);
     TopicStoreService topicStore;
+    ClusterClock clusterClock;
     HeldRecordService held;
     QueueLockService locks;
     ConsumerGroupCoordinators groups;
@@ -112,6 +114,7 @@ final class SimulatedBroker {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+        clusterClock = new ClusterClock(real.clock(), rpc, () -> true);
         held =
                 new HeldRecordService(
                         topicStore,
@@ -120,11 +123,16 @@ final class SimulatedBroker {
                         rpc,
                         () -> FormatLevel.NEWEST,
                         host.eventLoop(5_000_000),
-                        real.clock());
+                        real.clock(),
+                        clusterClock);
         held.start();
         locks =
                 new QueueLockService(
-                        platform, data.queueLocks(), topics::view, () -> FormatLevel.NEWEST);
+                        platform,
+                        clusterClock,
+                        data.queueLocks(),
+                        topics::view,
+                        () -> FormatLevel.NEWEST);
         TransactionStateStore log =
                 new TransactionStateStore(
                         data.producers(),

@@ -47,6 +47,8 @@ final class SimulatedHeldMessages {
         boolean deleted;
         int appends;
 
+        boolean isResent;
+
         long token() {
             return number + 1L;
         }
@@ -72,6 +74,7 @@ final class SimulatedHeldMessages {
     void attach(SimulatedBroker broker) {
         broker.held.setChecker(
                 (id, content) -> onCheck(broker, id, content), 200, Integer.MAX_VALUE);
+        broker.host.every(100 * MS, broker.clusterClock::tick);
         broker.host.every(2 * MS, () -> observe(broker));
     }
 
@@ -115,12 +118,18 @@ final class SimulatedHeldMessages {
             // Clocks count whole milliseconds, and differ by a few.
             message.notBeforeNanos =
                     message.kind == Kind.DELAYED ? startNanos + (delayMs - 3) * MS : 0;
-            broker.held.hold(
-                    topic,
-                    partition,
-                    batch,
-                    new Hold(message.kind == Kind.HALF, 0, delayMs, message.token()),
-                    sent::complete);
+            Hold hold =
+                    message.kind == Kind.HALF
+                            ? Hold.halfMessage(delayMs, message.token(), message.token())
+                            : Hold.delay(delayMs, message.token());
+            message.isResent = hold.half() && cluster.random().nextInt(3) == 0;
+            if (message.isResent) {
+                ByteBuffer copy = ByteBuffer.wrap(PartitionRpcs.toArray(batch));
+                broker.host.schedule(
+                        cluster.random().nextLong(500 * MS),
+                        () -> broker.held.hold(topic, partition, copy, hold, _ -> {}));
+            }
+            broker.held.hold(topic, partition, batch, hold, sent::complete);
         }
         return sent.whenComplete(
                 (outcome, _) -> {
@@ -160,7 +169,8 @@ final class SimulatedHeldMessages {
     }
 
     private void decide(Message message, long id) {
-        boolean commits = message.kind == Kind.HALF && cluster.random().nextBoolean();
+        boolean commits =
+                message.kind == Kind.HALF && (message.isResent || cluster.random().nextBoolean());
         cluster.send(
                 broker -> {
                     MessageId held = MessageId.resolve(broker.topics.view(), id);
@@ -177,7 +187,7 @@ final class SimulatedHeldMessages {
     private static void onDecided(Message message, boolean commits, @Nullable Outcome outcome) {
         if (outcome == Outcome.DONE) {
             SimHost.require(
-                    !message.committed && !message.deleted,
+                    message.isResent || (!message.committed && !message.deleted),
                     "message %d took two decisions",
                     message.number);
             message.committed = commits;
@@ -212,7 +222,7 @@ final class SimulatedHeldMessages {
                             || (each.sent instanceof AppendOutcome.Stored && !each.mayBeDeleted);
             boolean forbidden =
                     each.deleted
-                            || each.sent instanceof AppendOutcome.Rejected
+                            || (each.sent instanceof AppendOutcome.Rejected && !each.isResent)
                             || (each.kind == Kind.HALF && !each.mayBeCommitted);
             SimHost.require(
                     each.appends >= (required ? 1 : 0) && each.appends <= (forbidden ? 0 : 1),

@@ -111,7 +111,7 @@ class HeldBatchesTest {
 
     @Test
     void halfMessageOutlivesItsChecksAndTakesOnlyTheFirstDecision() {
-        long half = hold(Hold.halfMessage(0, TOKEN));
+        long half = hold(Hold.halfMessage(0, TOKEN, 1));
         assertThat(release(half)).isFalse();
         assertThat(decide(Decision.CHECK_SKIPPED, half, TOKEN, 0)).isTrue();
         assertThat(decide(Decision.CHECK_SENT, half, TOKEN, 5)).isTrue();
@@ -132,6 +132,63 @@ class HeldBatchesTest {
         }
         assertThat(release(half)).isTrue();
         assertThat(machine.heldSummaries()).isEmpty();
+    }
+
+    private long half(long fingerprint) {
+        return hold(Hold.halfMessage(0, TOKEN, fingerprint));
+    }
+
+    /// Returns whether the message was appended.
+    private boolean commit(long number) {
+        assertThat(decide(Decision.COMMIT, number, TOKEN, 0)).isTrue();
+        return release(number);
+    }
+
+    @Test
+    void onlyOneCopyOfAResentHalfMessageIsAppended() {
+        long unacknowledged = half(-5);
+        assertThat(commit(half(-5))).isTrue();
+        nowMs += 100 * HalfMessageDeduplicator.WINDOW_MS;
+        restore();
+        assertThat(commit(unacknowledged)).isFalse();
+        assertThat(machine.heldSummaries()).isEmpty();
+    }
+
+    @Test
+    void rollbackDoesNotAffectANewTransactionWithTheSameMessage() {
+        long first = half(5);
+        long second = half(5);
+        decide(Decision.ROLL_BACK, first, TOKEN, 0);
+        assertThat(commit(second)).isTrue();
+    }
+
+    @Test
+    void commitsAreRememberedForOneWindow() {
+        Random random = new Random(1);
+        long[] fingerprints = random.longs(3_000).toArray();
+        Map<Long, Long> commitTimes = new TreeMap<>();
+        for (int step = 1; step <= 10_000; step++) {
+            nowMs += HalfMessageDeduplicator.WINDOW_MS / 2_000;
+            long fingerprint = fingerprints[random.nextInt(fingerprints.length)];
+            Long last = commitTimes.get(fingerprint);
+            boolean isNew = last == null || nowMs - last >= HalfMessageDeduplicator.WINDOW_MS;
+            assertThat(commit(half(fingerprint))).isEqualTo(isNew);
+            if (isNew) {
+                commitTimes.put(fingerprint, nowMs);
+            }
+            if (step % 900 == 0) {
+                restore();
+            }
+        }
+        apply(PartitionCommandCodec.delete(PARTITION));
+        assertThat(store.blocks).isEmpty();
+    }
+
+    @Test
+    void commitDoesNotWaitForOverdueTimers() {
+        hold(Hold.delay(1, TOKEN));
+        nowMs += 10;
+        assertThat(commit(half(5))).isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.topics.command.QueueLockCommand;
 
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,15 @@ class QueueLocksMachineTest {
         return !machine.apply(
                         0,
                         timeMs,
-                        new QueueLockCommand(false, "g", client, List.of(1L), source, request, 60))
+                        new QueueLockCommand(
+                                false,
+                                "g",
+                                client,
+                                List.of(1L),
+                                source,
+                                request,
+                                60,
+                                new ClockReading(timeMs, timeMs)))
                 .reply()
                 .isEmpty();
     }
@@ -25,7 +34,15 @@ class QueueLocksMachineTest {
         machine.apply(
                 0,
                 timeMs,
-                new QueueLockCommand(true, "g", client, List.of(1L), source, request, graceMs));
+                new QueueLockCommand(
+                        true,
+                        "g",
+                        client,
+                        List.of(1L),
+                        source,
+                        request,
+                        graceMs,
+                        new ClockReading(timeMs, timeMs)));
     }
 
     @Test

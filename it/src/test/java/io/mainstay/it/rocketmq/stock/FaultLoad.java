@@ -58,10 +58,12 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
     public void begin() throws Exception {
         DefaultMQProducer retrying = producerWithTopic();
         retrying.setSendMsgTimeout(3_000);
-        TransactionMQProducer once = new TransactionMQProducer(name + "-transactions");
-        once.setTransactionListener(new LocalTransactions());
-        once.setHeartbeatBrokerInterval(2_000);
-        // A client's resend is a second message.
+        TransactionMQProducer transactional = new TransactionMQProducer(name + "-transactions");
+        transactional.setTransactionListener(new LocalTransactions());
+        transactional.setHeartbeatBrokerInterval(2_000);
+        start(transactional).setSendMsgTimeout(3_000);
+        DefaultMQProducer once = new DefaultMQProducer(name + "-timers");
+        // A resent timer is a second message, like a resent plain one.
         once.setRetryTimesWhenSendFailed(0);
         start(once).setSendMsgTimeout(3_000);
         received = receive(name);
@@ -90,7 +92,15 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
                 });
         repeat(
                 "half",
-                (attempt, _) -> once.sendMessageInTransaction(message("half " + attempt), attempt));
+                (attempt, _) -> {
+                    Message half = message("half " + attempt);
+                    transactional.sendMessageInTransaction(half, attempt);
+                    // Faults rarely hit the moment at which the client itself resends.
+                    if (attempt % 5 == 0) {
+                        half.getProperties().remove("__transactionId__");
+                        transactional.send(half);
+                    }
+                });
     }
 
     private void repeat(String kind, Sender sender) {

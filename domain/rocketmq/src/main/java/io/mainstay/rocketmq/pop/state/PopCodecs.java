@@ -6,6 +6,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
+import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.rocketmq.pop.state.PopCommand.Drop;
 import io.mainstay.rocketmq.pop.state.PopCommand.Parked;
 import io.mainstay.rocketmq.pop.state.PopCommand.Seek;
@@ -82,6 +83,7 @@ public final class PopCodecs {
             case Take take -> {
                 out.number(TAKE).number(take.version()).number(take.start()).number(take.next());
                 out.flag(take.isOrdered()).number(take.invisibleMs());
+                out.number(take.clock().earliestMs()).number(take.clock().localMs());
                 writeList(out, take.delivered(), out::number);
                 writeList(
                         out,
@@ -92,6 +94,7 @@ public final class PopCodecs {
             case Settle settle -> {
                 out.number(SETTLE).number(settle.receipt());
                 out.number(settle.settlement().number()).number(settle.invisibleMs());
+                out.number(settle.clock().earliestMs()).number(settle.clock().localMs());
                 writeList(out, settle.offsets(), out::number);
             }
         }
@@ -111,6 +114,7 @@ public final class PopCodecs {
                             in.number(),
                             in.flag(),
                             in.number(),
+                            new ClockReading(in.number(), in.number()),
                             readList(in, in::number),
                             readList(
                                     in,
@@ -122,6 +126,7 @@ public final class PopCodecs {
                             in.number(),
                             NumberedEnum.of(Settlement.class, in.number()),
                             in.number(),
+                            new ClockReading(in.number(), in.number()),
                             readList(in, in::number));
             default -> throw new Check.InvariantViolation("Unknown pop command " + kind);
         };

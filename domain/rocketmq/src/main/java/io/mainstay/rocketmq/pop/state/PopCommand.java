@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.pop.state;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.kernel.timer.ClockReading;
 
 import java.util.List;
 
@@ -26,6 +27,7 @@ public sealed interface PopCommand {
             long next,
             boolean isOrdered,
             long invisibleMs,
+            ClockReading clock,
             List<Long> delivered,
             List<Parked> parked,
             List<Long> skipped)
@@ -43,6 +45,7 @@ public sealed interface PopCommand {
             long receipt,
             Settlement settlement,
             long invisibleMs,
+            ClockReading clock,
             List<Long> offsets)
             implements PopCommand {}
 

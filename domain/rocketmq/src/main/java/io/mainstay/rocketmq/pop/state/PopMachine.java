@@ -157,15 +157,16 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     }
 
     private PopReply take(@Nullable Cursor cursor, Take take, long timeMs) {
+        long reachedMs = take.clock().reachedMs(timeMs);
         if (cursor == null
                 || cursor.version != take.version()
-                || (take.isOrdered() && cursor.hasInvisible(timeMs))
+                || (take.isOrdered() && cursor.hasInvisible(reachedMs))
                 || !Stream.of(
                                 take.delivered(),
                                 take.skipped(),
                                 take.parked().stream().map(Parked::offset).toList())
                         .flatMap(List::stream)
-                        .allMatch(offset -> cursor.isAvailable(offset, timeMs))) {
+                        .allMatch(offset -> cursor.isAvailable(offset, reachedMs))) {
             return PopReply.of(Status.CONFLICT);
         }
         cursor.version = nextVersion(timeMs);
@@ -174,7 +175,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
         cursor.unacked
                 .headMap(take.start())
                 .values()
-                .removeIf(deleted -> deleted.visibleAtMs() <= timeMs);
+                .removeIf(deleted -> deleted.visibleAtMs() <= reachedMs);
         take.skipped().forEach(cursor.unacked::remove);
         for (long offset : take.delivered()) {
             cursor.unacked.put(
@@ -182,7 +183,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
                     new Unacked(
                             cursor.deliveries(offset) + 1,
                             cursor.version,
-                            timeMs + take.invisibleMs(),
+                            take.clock().endMs(timeMs, take.invisibleMs()),
                             0,
                             0));
         }
@@ -214,7 +215,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
                                     new Unacked(
                                             message.deliveries(),
                                             message.receipt(),
-                                            timeMs + settle.invisibleMs(),
+                                            settle.clock().endMs(timeMs, settle.invisibleMs()),
                                             0,
                                             0));
                     case RELEASE ->

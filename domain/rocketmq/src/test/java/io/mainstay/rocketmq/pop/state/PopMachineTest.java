@@ -2,6 +2,7 @@ package io.mainstay.rocketmq.pop.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.rocketmq.pop.state.PopCommand.Settlement;
 import io.mainstay.rocketmq.pop.state.PopReply.Status;
 
@@ -39,13 +40,22 @@ class PopMachineTest {
                 to,
                 false,
                 100,
+                new ClockReading(nowMs, nowMs),
                 LongStream.range(from, to).boxed().toList(),
                 List.of(),
                 List.of());
     }
 
     private Status settle(long receipt, Settlement settlement) {
-        return apply(new PopCommand.Settle(KEY, receipt, settlement, 0, List.of(0L))).status();
+        return apply(
+                        new PopCommand.Settle(
+                                KEY,
+                                receipt,
+                                settlement,
+                                0,
+                                new ClockReading(nowMs, nowMs),
+                                List.of(0L)))
+                .status();
     }
 
     @Test
@@ -80,6 +90,7 @@ class PopMachineTest {
                         1,
                         false,
                         0,
+                        new ClockReading(nowMs, nowMs),
                         List.of(),
                         List.of(new PopCommand.Parked(0, 2, 9)),
                         List.of()));

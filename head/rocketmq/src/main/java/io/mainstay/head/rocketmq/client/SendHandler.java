@@ -86,7 +86,9 @@ final class SendHandler {
                 (receipt, failure) -> {
                     if (failure != null) {
                         flow.addError();
-                        throw errorOf(message, failure);
+                        throw failure instanceof CompletionException wrapped
+                                ? wrapped
+                                : new CompletionException(failure);
                     }
                     flow.add(messages.size());
                     return responseOf(
@@ -144,18 +146,6 @@ final class SendHandler {
                                         : session.groupTopic(RocketMqNames.RETRY_PREFIX, group)
                                                 .thenCompose(
                                                         topic -> session.send(topic, 0, messages)));
-    }
-
-    /// A producer must not retry a half message that may be stored, because both copies would be committed.
-    private static RuntimeException errorOf(Message message, Throwable failure) {
-        BrokerException known = BrokerException.causeOf(failure);
-        if (known == null) {
-            return new CompletionException(failure);
-        }
-        return known.reason() == BrokerException.Reason.UNKNOWN
-                        && message.property(Message.TRANSACTIONAL) != null
-                ? BrokerException.invalid(String.valueOf(known.getMessage()))
-                : known;
     }
 
     private static RemotingCommand responseOf(

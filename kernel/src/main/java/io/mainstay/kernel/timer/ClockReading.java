@@ -1,0 +1,24 @@
+package io.mainstay.kernel.timer;
+
+/// A reading of the [ClusterClock], in Unix milliseconds. A wait that lasts until [#reachedMs] passes
+/// its [#endMs] is never short, whichever nodes take the two readings.
+///
+/// @param earliestMs a time that the clocks of all nodes have reached; 0 if one is unknown
+/// @param localMs this node's time, but at most [#MAX_SKEW_MS] after the earliest known clock
+public record ClockReading(long earliestMs, long localMs) {
+
+    /// Bounds the delay that one wrong clock can cause.
+    public static final long MAX_SKEW_MS = 60_000;
+
+    /// Returns the end of a wait that begins now; 0 for no wait.
+    ///
+    /// @param groupMs the raft group's time
+    public long endMs(long groupMs, long waitMs) {
+        return waitMs == 0 ? 0 : Math.max(groupMs, localMs) + waitMs;
+    }
+
+    /// Returns the time up to which waits have ended.
+    public long reachedMs(long groupMs) {
+        return Math.max(earliestMs, groupMs - MAX_SKEW_MS);
+    }
+}
