@@ -13,6 +13,7 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.nacos.NamingApi;
+import io.mainstay.it.rocketmq.RemotingWireClient;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -232,6 +233,46 @@ class UpgradeFromReleaseTest {
                 assertThat(RedisProbe.call(cluster.node(node), "INCR n")).isEqualTo((long) node);
             }
             assertThat(cluster.voters("keyspace")).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
+    void rocketMqIsServedAfterFinalizeAlsoOnOldTopics() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(3, "rocketmq.enabled=true")) {
+            awaitThreeDataNodes(cluster);
+            assertThat(
+                            TestHttp.call(
+                                            "PUT",
+                                            cluster.node(1).httpUrl()
+                                                    + "/api/v1/messaging/topics/orders",
+                                            "{}")
+                                    .status())
+                    .isEqualTo(200);
+            upgrade(cluster, 1);
+            try (var wire = new RemotingWireClient(cluster.node(1).rocketMqAddress())) {
+                assertThat(wire.send("orders", "", "early").getRemark()).contains("finalize");
+                assertThat(wire.heartbeat("c", "g", "orders").getRemark()).contains("finalize");
+            }
+            upgrade(cluster, 2);
+            upgrade(cluster, 3);
+            Conditions.await(
+                    "finalize",
+                    Workload.DEADLINE,
+                    () -> cluster.tryCli("finalize").exitCode() == 0);
+            for (NodeProcess node : cluster.nodes()) {
+                try (var wire = new RemotingWireClient(node.rocketMqAddress())) {
+                    Conditions.await(
+                            "a route",
+                            Workload.DEADLINE,
+                            () -> wire.call(105, "topic=orders").getCode() == 0);
+                    long id = RemotingWireClient.idOf(wire.send("orders", "", "late"));
+                    assertThat(wire.call(36, "group=g&delayLevel=-1&offset=" + id).getCode())
+                            .isZero();
+                    assertThat(wire.poll("%DLQ%g", 0).getFirst().getBody())
+                            .asString()
+                            .isEqualTo("late");
+                }
+            }
         }
     }
 

@@ -119,6 +119,8 @@ class MqAdminTest {
                                     .contains("trackType=CONSUMED,"));
             assertThat(run("consumerProgress -g billing"))
                     .containsPattern("orders +mainstay +\\d +1 +1 +0");
+            assertThat(run("consumerProgress -g billing")).contains("Consume TPS: 0.02");
+            assertThat(run("clusterList")).doesNotContain(" 0.00(", "NaN(");
             assertThat(run("consumerProgress")).containsPattern("billing +1 ");
             assertThat(run("statsAll -t orders")).containsPattern("orders +billing +0 .* 1 +1\n");
             assertThat(run("producerConnection -g shop -t orders")).containsOnlyOnce("JAVA");

@@ -104,6 +104,8 @@ public record RpcMethod<Q, A>(
 
         public static final int TOPIC_SWAP_OFFSET = 180;
         public static final int ROCKETMQ_TRUNCATE = 183;
+        public static final int ROCKETMQ_SEARCH_KEY = 184;
+        public static final int ROCKETMQ_RATE = 185;
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 

@@ -2,33 +2,30 @@ package io.mainstay.rocketmq.admin;
 
 import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
-import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.rocketmq.index.OffsetSpan;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.RecordSearch;
-import io.mainstay.topics.api.RecordSelector;
-import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds messages by key or id. Keys have no index: a search scans the topic from its newest message
-/// back, and reports how far it came.
+/// Finds messages by key or id, from the newest back, and reports how far it came.
 public final class MessageLookup {
 
     public static final int MAX_MESSAGES = 64;
@@ -53,7 +50,7 @@ public final class MessageLookup {
         this.deadlineNanos = admin.clock().nanoTime() + timeout.toNanos();
     }
 
-    boolean isExpired() {
+    public boolean isExpired() {
         return admin.clock().nanoTime() - deadlineNanos >= 0;
     }
 
@@ -84,7 +81,8 @@ public final class MessageLookup {
                             : List.of(),
                     null);
         }
-        List<TopicScan.Range> ranges = new ArrayList<>();
+        Queue<QueueKeySearch> searches =
+                new PriorityQueue<>(Comparator.comparingLong(QueueKeySearch::reachedMs).reversed());
         for (int queue = 0; queue < topic.partitions(); queue++) {
             PartitionOffsets all = await(admin.user().range(topic, queue));
             long to =
@@ -97,88 +95,42 @@ public final class MessageLookup {
                     beginMs <= 0
                             ? all.start()
                             : await(admin.user().offsetForTime(topic, queue, beginMs));
-            ranges.add(new TopicScan.Range(queue, Math.min(from, to), to, TopicScan.Range.UNREAD));
+            if (from < to) {
+                searches.add(
+                        new QueueKeySearch(admin, topic, queue, key, new OffsetSpan(from, to)));
+            }
         }
-        return scan(
-                topic,
-                key,
-                ranges,
-                Math.min(endMs, admin.clock().wallMs()),
-                Math.min(max, MAX_MESSAGES));
+        return merge(
+                searches, Math.min(endMs, admin.clock().wallMs()), Math.min(max, MAX_MESSAGES));
     }
 
-    private Result scan(
-            TopicView topic, String key, List<TopicScan.Range> all, long endMs, int max) {
-        RecordSelector selector =
-                new RecordSelector(
-                        null, key, Message.MAX_PROPERTY_BYTES, Message.MAX_PROPERTY_BYTES);
-        boolean hasCopies = RocketMqNames.groupOf(RocketMqNames.clientTopic(topic.name())) != null;
+    /// After the timeout, only takes the matches that are already known.
+    private Result merge(Queue<QueueKeySearch> searches, long endMs, int max) {
         List<StoredMessage> found = new ArrayList<>();
         long bytes = 0;
-        List<TopicScan.Range> ranges = all;
-        do {
-            TopicScan.Result page =
-                    await(
-                            admin.store()
-                                    .scan(
-                                            new TopicScan(
-                                                    topic,
-                                                    -1,
-                                                    new TopicScan.Resume(ranges, false),
-                                                    true,
-                                                    true,
-                                                    selector,
-                                                    MAX_MESSAGES)));
-            for (TopicScan.Match match : page.matches()) {
-                if (hasKey(match.record(), key)
-                        && read(
-                                        new MessageId(
-                                                topic,
-                                                match.partition(),
-                                                false,
-                                                match.record().offset()))
-                                instanceof StoredMessage stored) {
-                    bytes += stored.message().bytes();
-                    if (found.size() == max || (bytes > MAX_RESULT_BYTES && !found.isEmpty())) {
-                        return new Result(found, stored.storedMs());
-                    }
-                    found.add(stored);
+        Long searchedToMs = null;
+        while (searches.poll() instanceof QueueKeySearch next) {
+            if (!next.hasMatch()) {
+                if (isExpired()) {
+                    searchedToMs =
+                            Objects.requireNonNullElse(
+                                    searchedToMs, Math.min(endMs, next.reachedMs()));
+                    continue;
                 }
+                next.advance();
+            } else if (read(next.takeMatch()) instanceof StoredMessage stored) {
+                bytes += stored.message().bytes();
+                if (found.size() == max || (bytes > MAX_RESULT_BYTES && !found.isEmpty())) {
+                    return new Result(
+                            found, Objects.requireNonNullElse(searchedToMs, stored.storedMs()));
+                }
+                found.add(stored);
             }
-            ranges = page.remaining().stream().filter(range -> range.from() < range.to()).toList();
-            if (ranges.isEmpty()) {
-                return new Result(found, null);
-            }
-            // A unique key repeats only where its producer retried, so the rest is not worth a
-            // scan.
-        } while (!isExpired()
-                && (hasCopies
-                        || found.stream()
-                                .noneMatch(stored -> stored.message().uniqueKey().equals(key))));
-        return new Result(
-                found,
-                ranges.stream()
-                        .mapToLong(
-                                range ->
-                                        range.timeMs() == TopicScan.Range.UNREAD
-                                                ? endMs
-                                                : range.timeMs())
-                        .max()
-                        .orElseThrow());
-    }
-
-    /// The selector also matches substrings, other cases, and bodies.
-    private static boolean hasKey(RecordSearch.RecordPreview record, String key) {
-        byte[] keys = record.key();
-        for (RecordSearch.Header header : record.headers()) {
-            if (header.name().equals(Message.KEYS)) {
-                keys = header.value();
-            } else if (header.name().equals(Message.UNIQUE_KEY)
-                    && Arrays.equals(header.value(), key.getBytes(UTF_8))) {
-                return true;
+            if (!next.isDone()) {
+                searches.add(next);
             }
         }
-        return keys != null && (" " + new String(keys, UTF_8) + " ").contains(" " + key + " ");
+        return new Result(found, searchedToMs);
     }
 
     private @Nullable StoredMessage read(MessageId place) {

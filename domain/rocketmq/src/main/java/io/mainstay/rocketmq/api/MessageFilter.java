@@ -62,6 +62,11 @@ public final class MessageFilter {
                 : tags.isEmpty() || tags.contains(properties.apply("TAGS"));
     }
 
+    /// Whether this filter is known to match every message that the other one does.
+    public boolean covers(MessageFilter other) {
+        return isAll() || (!other.tags.isEmpty() && tags.containsAll(other.tags));
+    }
+
     public boolean isAll() {
         return selector == null && tags.isEmpty();
     }

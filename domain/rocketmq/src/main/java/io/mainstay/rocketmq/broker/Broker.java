@@ -17,6 +17,7 @@ import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.rocketmq.index.KeyIndex;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.MessageId;
@@ -52,6 +53,8 @@ public final class Broker implements AutoCloseable {
     private final MessageReader reader;
     private final MessageWriter writer;
     private final ClientRegistry clients;
+    private final KeyIndex keyIndex;
+    private final MessageRates rates;
 
     /// The groups that have recently passed their namespace's quota.
     private final Set<GroupKey> withinQuota = ConcurrentHashMap.newKeySet();
@@ -74,6 +77,8 @@ public final class Broker implements AutoCloseable {
         writer = new MessageWriter(name -> namespaces.in(name).store(), held, scheduler, clock);
         offsets = new OffsetCommitter(name -> namespaces.in(name).groupOffsets(), scheduler, clock);
         clients = new ClientRegistry(services.get(PeerRpc.class), clock);
+        keyIndex = new KeyIndex(platform, services.get(PeerRpc.class), namespaces);
+        rates = new MessageRates(services.get(PeerRpc.class), clock);
         held.setChecker(this::checkTransaction, settings.checkIntervalMs(), settings.maxChecks());
         ServiceRuntime runtime = services.get(ServiceRuntime.class);
         runtime.every(ServiceRuntime.TICK, scheduler::tick);
@@ -82,6 +87,18 @@ public final class Broker implements AutoCloseable {
         runtime.every(Duration.ofSeconds(1), offsets::flushAll);
         runtime.every(Duration.ofSeconds(10), clients::expireMembers);
         runtime.every(Duration.ofSeconds(30), withinQuota::clear);
+        runtime.every(Duration.ofSeconds(30), rates::expire);
+        runtime.every(Duration.ofSeconds(5), ifFinalized(keyIndex::tick));
+        OffsetRenewer renewer = new OffsetRenewer(namespaces, clock);
+        runtime.every(Duration.ofSeconds(5), ifFinalized(renewer::tick));
+    }
+
+    private Runnable ifFinalized(Runnable task) {
+        return () -> {
+            if (isFinalized.getAsBoolean()) {
+                task.run();
+            }
+        };
     }
 
     /// Returns the broker as a user may use it in its home namespace. Cheap.
@@ -171,8 +188,12 @@ public final class Broker implements AutoCloseable {
         return clients;
     }
 
-    public BrokerMetrics metrics() {
-        return metrics;
+    public KeyIndex keyIndex() {
+        return keyIndex;
+    }
+
+    public MessageRates rates() {
+        return rates;
     }
 
     /// Returns the executor for work that is too expensive for an event loop or an apply thread.
@@ -186,6 +207,7 @@ public final class Broker implements AutoCloseable {
 
     @Override
     public void close() {
+        keyIndex.close();
         scheduler.close();
     }
 }

@@ -6,16 +6,12 @@ import io.mainstay.common.MetricRegistry.Metric;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts the messages that pass through this node. Thread-safe.
-public final class BrokerMetrics {
+final class BrokerMetrics {
     final LongAdder sent = new LongAdder();
     final LongAdder retried = new LongAdder();
     final LongAdder deadLettered = new LongAdder();
     final LongAdder checks = new LongAdder();
-    private final LongAdder delivered = new LongAdder();
-
-    public void onDelivered(int messages) {
-        delivered.add(messages);
-    }
+    final LongAdder delivered = new LongAdder();
 
     void register(MetricRegistry meters, MessageReader reader) {
         meters.counter(

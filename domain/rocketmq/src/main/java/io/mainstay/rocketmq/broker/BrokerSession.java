@@ -197,6 +197,7 @@ public final class BrokerSession {
                         "A batch cannot have delayed or transactional messages");
             }
         }
+        broker.rates().add(new MessageRates.Flow(namespace.name(), false, "", ""), messages.size());
         return counting(
                 broker.metrics.sent,
                 messages.size(),
@@ -377,6 +378,12 @@ public final class BrokerSession {
                                                     return found.map(TopicStore.TimedOffset::offset)
                                                             .orElse(range.stableEnd());
                                                 }));
+    }
+
+    /// Counts messages that are sent to a consumer.
+    public void onDelivered(String group, String topic, int messages) {
+        broker.metrics.delivered.add(messages);
+        broker.rates().add(new MessageRates.Flow(namespace.name(), true, group, topic), messages);
     }
 
     public GroupConfig groupConfig(String group) {

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
@@ -121,6 +122,28 @@ final class GroupView {
                         .distinct()
                         .toList()
                 : List.of();
+    }
+
+    /// Returns the readers of a shared topic whose messages all match another reader's filter too.
+    List<Integer> coveredReaders(String topic) {
+        Map<Integer, MessageFilter> filters = new TreeMap<>();
+        cohortsOf(topic)
+                .forEach(
+                        cohort ->
+                                filters.put(
+                                        readerOf(cohort.subscriptions, topic),
+                                        cohort.filters.get(topic)));
+        return filters.entrySet().stream()
+                .filter(
+                        own ->
+                                filters.entrySet().stream()
+                                        .anyMatch(
+                                                other ->
+                                                        !other.getKey().equals(own.getKey())
+                                                                && other.getValue()
+                                                                        .covers(own.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// Removes the messages that other cohorts have consumed, and ends the result before the first one that they still have to consume.

@@ -78,7 +78,8 @@ public final class QueueConsumer {
         cancellation.accept(read);
         return read.thenCompose(
                 result -> {
-                    broker.metrics.onDelivered(result.messages().size());
+                    session.onDelivered(
+                            key.name(), nameOf(request.topic()), result.messages().size());
                     // The client repeats such a pull at once.
                     boolean waitsForOthers =
                             result.status() == PullResult.Status.NO_MATCH
@@ -182,7 +183,8 @@ public final class QueueConsumer {
                         topic.partitionId(queue),
                         offset,
                         reader == GroupOffsetStore.NO_READER ? OUTSIDER : reader,
-                        active)
+                        active,
+                        view.coveredReaders(nameOf(topic)))
                 : null;
     }
 

@@ -10,6 +10,7 @@ import io.mainstay.rocketmq.api.PullResult;
 import io.mainstay.rocketmq.api.StoredMessage;
 import io.mainstay.topics.api.GroupOffsetStore.Position;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,22 @@ class GroupViewTest {
                         new Subscription("t", "TAG", filter),
                         new Subscription("only-" + id, "TAG", "*"),
                         new Subscription("%RETRY%g", "TAG", "*")));
+    }
+
+    @Test
+    void readerIsCoveredOnlyByAnotherFilterWithAllItsTags() {
+        GroupMember narrow = member("1", "a");
+        GroupView view =
+                new GroupView(
+                        "g",
+                        List.of(
+                                narrow,
+                                member("2", "a || b"),
+                                member("3", "a || b"),
+                                member("4", "b || c")));
+
+        assertThat(view.coveredReaders("t")).containsExactly(view.readerOf(narrow, "t"));
+        assertThat(view.coveredReaders("%RETRY%g")).hasSize(4);
     }
 
     /// Members pull in a random order, and for odd seeds one leaves, which may cause duplicates.

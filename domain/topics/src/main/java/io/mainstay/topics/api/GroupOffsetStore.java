@@ -21,9 +21,15 @@ public interface GroupOffsetStore {
 
     /// @param partition its [id][TopicView#partitionId]
     /// @param activeReaders includes `reader`; empty if all members subscribe alike
-    record Commit(long partition, long offset, int reader, List<Integer> activeReaders) {
+    /// @param coveredReaders the active readers whose messages another one would consume in their absence
+    record Commit(
+            long partition,
+            long offset,
+            int reader,
+            List<Integer> activeReaders,
+            List<Integer> coveredReaders) {
         public static Commit of(long partition, long offset) {
-            return new Commit(partition, offset, NO_READER, List.of());
+            return new Commit(partition, offset, NO_READER, List.of(), List.of());
         }
     }
 

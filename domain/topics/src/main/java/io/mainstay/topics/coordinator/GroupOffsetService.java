@@ -97,10 +97,16 @@ final class GroupOffsetService implements GroupOffsetStore {
     private static void writeCommit(FieldWriter out, Commit commit) {
         out.number(commit.partition()).number(commit.offset()).number(commit.reader());
         FieldLists.write(out, commit.activeReaders(), (_, reader) -> out.number(reader));
+        FieldLists.write(out, commit.coveredReaders(), (_, reader) -> out.number(reader));
     }
 
     private static Commit readCommit(FieldReader in) {
-        return new Commit(in.number(), in.number(), (int) in.number(), FieldLists.readInts(in));
+        return new Commit(
+                in.number(),
+                in.number(),
+                (int) in.number(),
+                FieldLists.readInts(in),
+                FieldLists.readInts(in));
     }
 
     static void serve(LeaderCalls leaders, Function<String, GroupOffsetService> byNamespace) {

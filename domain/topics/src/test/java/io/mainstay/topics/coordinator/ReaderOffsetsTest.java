@@ -14,24 +14,51 @@ class ReaderOffsetsTest {
     private static final int B = 3;
 
     private final ReaderOffsets split =
-            new ReaderOffsets(10, "").apply(new Commit(0, 50, A, List.of(A, B)), 7);
+            new ReaderOffsets(10, "").apply(new Commit(0, 50, A, List.of(A, B), List.of()), 7);
 
     @Test
     void groupOffsetIsThatOfTheSlowestActiveReader() {
         assertThat(split).isEqualTo(new ReaderOffsets(10, "r-1:50:7;r3:10:7;"));
-        assertThat(split.apply(new Commit(0, 60, B, List.of(A, B)), 8).offset()).isEqualTo(50);
-        assertThat(split.apply(new Commit(0, 20, A, List.of(A, B)), 8).position().of(A))
+        assertThat(split.apply(new Commit(0, 60, B, List.of(A, B), List.of()), 8).offset())
+                .isEqualTo(50);
+        assertThat(split.apply(new Commit(0, 20, A, List.of(A, B), List.of()), 8).position().of(A))
                 .isEqualTo(50);
     }
 
     @Test
-    void absentReaderKeepsItsPositionForAnHour() {
-        Commit alone = new Commit(0, 70, A, List.of());
+    void absentReaderKeepsItsPositionForAWeek() {
+        Commit alone = new Commit(0, 70, A, List.of(), List.of());
 
         assertThat(split.apply(alone, 7 + ReaderOffsets.RETENTION_MS).position().byReader())
                 .isEqualTo(Map.of(A, 70L, B, 10L));
         assertThat(split.apply(alone, 8 + ReaderOffsets.RETENTION_MS))
                 .isEqualTo(new ReaderOffsets(70, ""));
+    }
+
+    @Test
+    void onlyACoveredReaderLosesItsPositionAfterAnHour() {
+        Commit alone = new Commit(0, 70, A, List.of(), List.of());
+        ReaderOffsets covered = split.apply(new Commit(0, 50, A, List.of(A, B), List.of(B)), 7);
+        long laterMs = 8 + ReaderOffsets.COVERED_RETENTION_MS;
+
+        assertThat(covered.metadata()).isEqualTo("r-1:50:7;c3:10:7;");
+        assertThat(covered.apply(alone, laterMs).position().of(B)).isEqualTo(70);
+        assertThat(split.apply(alone, laterMs).position().of(B)).isEqualTo(10);
+    }
+
+    @Test
+    void frequentDeploymentsDropTheOldestPositions() {
+        ReaderOffsets offsets = split;
+        for (int reader = 10; reader < 500; reader++) {
+            offsets =
+                    offsets.apply(
+                            new Commit(0, 50, reader, List.of(reader - 1, reader), List.of()),
+                            reader);
+        }
+
+        assertThat(offsets.position().byReader())
+                .hasSize(ReaderOffsets.MAX_ABSENT_READERS + 2)
+                .containsKeys(497, 498, 499);
     }
 
     @Test

@@ -31,10 +31,11 @@ final class AdminBodies {
     }
 
     /// The result is not JSON: its keys are [objects][#queue].
-    static byte[] offsetTable(Map<Map<String, Object>, ?> byQueue) {
+    static byte[] offsetTable(Map<Map<String, Object>, ?> byQueue, Map<String, ?> otherFields) {
+        String rest = otherFields.isEmpty() ? "}" : "," + json(otherFields).substring(1);
         return byQueue.entrySet().stream()
                 .map(each -> json(each.getKey()) + ":" + json(each.getValue()))
-                .collect(Collectors.joining(",", "{\"offsetTable\":{", "}}"))
+                .collect(Collectors.joining(",", "{\"offsetTable\":{", "}" + rest))
                 .getBytes(UTF_8);
     }
 }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.head.rocketmq.wire.RemotingCommand;
+import io.mainstay.rocketmq.admin.BrokerAdmin;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.broker.BrokerSettings;
+import io.mainstay.rocketmq.broker.MessageRates;
 
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,8 @@ final class ClusterAdminHandlers {
 
     /// `mqadmin` prints a missing number as 0, so those that are not measured are `NaN`.
     static RemotingCommand runtimeInfo(AdminCall call) {
+        MessageRates rates = call.admin().broker().rates();
+        String namespace = call.user().namespace().name();
         return AdminBodies.response(
                 Map.of(
                         "table",
@@ -72,11 +76,16 @@ final class ClusterAdminHandlers {
                                 "brokerVersionDesc",
                                 "V5_3_3",
                                 "putTps",
-                                "NaN NaN NaN",
+                                formatRates(BrokerAdmin.await(rates.sent(namespace))),
                                 "getTransferredTps",
-                                "NaN NaN NaN",
+                                formatRates(BrokerAdmin.await(rates.delivered(namespace, "", ""))),
                                 "commitLogDiskRatio",
                                 "NaN")));
+    }
+
+    /// RocketMQ has the averages of three periods here.
+    private static String formatRates(double rate) {
+        return rate + " " + rate + " " + rate;
     }
 
     /// This setting keeps a topic's queues in its route while a broker is down, as every route here does.

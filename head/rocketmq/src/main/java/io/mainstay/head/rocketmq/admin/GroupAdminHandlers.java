@@ -111,10 +111,21 @@ final class GroupAdminHandlers {
                                         ConsumerGroupAdmin.GroupOffset::offset));
     }
 
+    static double deliveryRate(AdminCall call, String group, String topic) {
+        return call.isPrimary()
+                ? await(
+                        call.admin()
+                                .broker()
+                                .rates()
+                                .delivered(call.user().namespace().name(), group, topic))
+                : 0;
+    }
+
     static RemotingCommand progress(AdminCall call) {
         String group = call.request().text("consumerGroup");
         String selected = call.request().text("topicList", call.request().text("topic", ""));
         Map<Map<String, Object>, Object> table = new LinkedHashMap<>();
+        double rate = 0;
         for (String name :
                 selected.isBlank()
                         ? topicsOf(call, group)
@@ -124,6 +135,7 @@ final class GroupAdminHandlers {
                 continue;
             }
             Map<Integer, Long> committed = committed(call, group, topic);
+            rate += deliveryRate(call, group, name);
             for (int queue = 0; queue < topic.partitions(); queue++) {
                 PartitionOffsets range = await(call.user().range(topic, queue));
                 long offset = committed.getOrDefault(queue, range.start());
@@ -140,7 +152,7 @@ final class GroupAdminHandlers {
                                 call.admin().storedMs(topic, queue, offset - 1)));
             }
         }
-        return RemotingCommand.success(AdminBodies.offsetTable(table));
+        return RemotingCommand.success(AdminBodies.offsetTable(table, Map.of("consumeTps", rate)));
     }
 
     static RemotingCommand resetOffsets(AdminCall call) {
@@ -150,7 +162,7 @@ final class GroupAdminHandlers {
         Map<Integer, Long> offsets = targets(call, group, topic);
         Map<Map<String, Object>, Long> table = new LinkedHashMap<>();
         offsets.forEach((queue, offset) -> table.put(AdminBodies.queue(name, queue), offset));
-        byte[] body = AdminBodies.offsetTable(table);
+        byte[] body = AdminBodies.offsetTable(table, Map.of());
         if (!offsets.isEmpty()) {
             byte[] notification =
                     RemotingCodec.encode(

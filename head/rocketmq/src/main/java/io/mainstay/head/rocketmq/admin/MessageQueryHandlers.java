@@ -6,6 +6,9 @@ import io.mainstay.head.rocketmq.wire.RemotingCommand;
 import io.mainstay.head.rocketmq.wire.ResponseCode;
 import io.mainstay.rocketmq.admin.MessageLookup;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +16,8 @@ import java.util.Map;
 
 /// Finds messages by key and by id.
 final class MessageQueryHandlers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageQueryHandlers.class);
 
     /// Clients wait 18 s.
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(12);
@@ -26,14 +31,21 @@ final class MessageQueryHandlers {
                     ResponseCode.QUERY_NOT_FOUND,
                     "The broker at " + call.primary() + " searches all queues");
         }
+        MessageLookup lookup = new MessageLookup(call.admin(), SEARCH_TIMEOUT);
         MessageLookup.Result found =
-                new MessageLookup(call.admin(), SEARCH_TIMEOUT)
-                        .find(
-                                request.text("topic"),
-                                request.text("key"),
-                                request.number("beginTimestamp"),
-                                request.number("endTimestamp"),
-                                request.integer("maxNum"));
+                lookup.find(
+                        request.text("topic"),
+                        request.text("key"),
+                        request.number("beginTimestamp"),
+                        request.number("endTimestamp"),
+                        request.integer("maxNum"));
+        if (lookup.isExpired() && found.searchedToMs() instanceof Long reachedMs) {
+            // Clients show neither an error nor that a result is partial.
+            LOG.warn(
+                    "A RocketMQ lookup by key timed out in topic '{}', and may miss messages before {}: repeat it when the key index has caught up",
+                    request.text("topic"),
+                    Instant.ofEpochMilli(reachedMs));
+        }
         if (found.messages().isEmpty()) {
             return found.searchedToMs() instanceof Long reached
                     ? RemotingCommand.error(

@@ -109,10 +109,14 @@ final class TopicAdminHandlers {
                             "lastUpdateTimestamp",
                             call.admin().storedMs(topic, queue, range.stableEnd() - 1)));
         }
-        return RemotingCommand.success(AdminBodies.offsetTable(table));
+        return RemotingCommand.success(AdminBodies.offsetTable(table, Map.of()));
     }
 
-    /// Counts the retained messages of the last minute, hour and day; for a group, those that it has passed.
+    private static Object minuteStats(double rate) {
+        return Map.of("sum", Math.round(rate * 60), "tps", rate);
+    }
+
+    /// Counts the retained messages of the last minute, hour and day. For a group, counts those that it has passed, and its deliveries of the last minute.
     static RemotingCommand stats(AdminCall call) {
         String[] key = call.request().text("statsKey").split("@", 2);
         if (!call.request()
@@ -152,7 +156,10 @@ final class TopicAdminHandlers {
         return AdminBodies.response(
                 Map.of(
                         "statsMinute",
-                        count.apply(Duration.ofMinutes(1)),
+                        key.length == 1
+                                ? count.apply(Duration.ofMinutes(1))
+                                : minuteStats(
+                                        GroupAdminHandlers.deliveryRate(call, key[1], key[0])),
                         "statsHour",
                         count.apply(Duration.ofHours(1)),
                         "statsDay",

@@ -8,7 +8,6 @@ import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.rpc.GrpcCallAccount;
 import io.mainstay.head.rpc.UnaryCall;
 import io.mainstay.rocketmq.api.MessageFilter;
-import io.mainstay.rocketmq.broker.BrokerMetrics;
 import io.mainstay.rocketmq.broker.BrokerPermissions;
 import io.mainstay.rocketmq.pop.PopConsumers;
 import io.mainstay.rocketmq.pop.PopSession;
@@ -24,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Serves simple and push consumers.
-record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, BrokerMetrics metrics) {
+record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams) {
     private static final long MAX_WAIT_MS = 60_000;
     private static final long MIN_INVISIBLE_MS = 1_000;
 
@@ -60,6 +59,8 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, BrokerMe
                                             return RpcCode.MESSAGE_NOT_FOUND.response();
                                         }
                                         send(call, caller, topic, messages);
+                                        caller.session()
+                                                .onDelivered(group, topic.full(), messages.size());
                                         return RpcCode.OK.response();
                                     },
                                     call::execute);
@@ -90,7 +91,6 @@ record ConsumerCalls(PopConsumers consumers, TelemetryRegistry streams, BrokerMe
                                             handle.toString()))
                             .toBytes());
         }
-        metrics.onDelivered(messages.size());
         caller.count(FlowKind.TOPIC_READ, topic, messages.size());
     }
 

@@ -42,7 +42,7 @@ final class MessagingService {
                         services.get(AccessKeys.class),
                         broker);
         routes = new RouteCalls(broker, services.get(NodeEndpoints.class));
-        consumers = new ConsumerCalls(services.get(PopConsumers.class), streams, broker.metrics());
+        consumers = new ConsumerCalls(services.get(PopConsumers.class), streams);
     }
 
     ServerServiceDefinition definition() {
