@@ -19,9 +19,10 @@ x-environment: &environment
   MAINSTAY_CLUSTER_SECRET: ${CLUSTER_SECRET:?the output of openssl rand -hex 16}
   MAINSTAY_CLUSTER_NODES: node1,node2,node3
   MAINSTAY_JAVA_OPTS: -XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2
-  # Kafka clients on the host need other addresses than those in containers.
+  # Kafka and RocketMQ clients on the host need other addresses than those in containers.
   MAINSTAY_KAFKA_LISTENERS: HOST://:9094
   MAINSTAY_KAFKA_LISTENER_SECURITY: HOST:SASL_PLAINTEXT
+  MAINSTAY_ROCKETMQ_DIRECT_IN_SUBNET: "true"
 
 services:
   node1:

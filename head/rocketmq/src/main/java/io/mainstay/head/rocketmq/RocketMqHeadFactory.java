@@ -30,6 +30,12 @@ public final class RocketMqHeadFactory implements HeadFactory {
                     "rocketmq.advertised-host",
                     "",
                     "Host, or host:port, at which RocketMQ clients reach this node's broker port. Empty: the address that a client connected to.");
+    private static final Setting DIRECT_IN_SUBNET =
+            Setting.of(
+                    Setting.Type.SWITCH,
+                    "rocketmq.direct-in-subnet",
+                    "false",
+                    "Give RocketMQ clients in this node's subnet, such as other containers, the address that they connected to instead of rocketmq.advertised-host.");
     private static final Setting MAX_CONNECTIONS =
             Setting.number(
                     "rocketmq.max-connections",
@@ -54,6 +60,7 @@ public final class RocketMqHeadFactory implements HeadFactory {
     public List<Setting> settings() {
         return List.of(
                 ADVERTISED_HOST,
+                DIRECT_IN_SUBNET,
                 MAX_CONNECTIONS,
                 NameServerBridge.NAME_SERVERS,
                 NameServerBridge.NAMESPACE,
@@ -92,7 +99,10 @@ public final class RocketMqHeadFactory implements HeadFactory {
         SettingValues values = context.settings();
         Broker broker = context.services().get(Broker.class);
         RouteTable routeTable =
-                new RouteTable(broker, AdvertisedAddress.parse(values.text(ADVERTISED_HOST.key())));
+                new RouteTable(
+                        broker,
+                        AdvertisedAddress.parse(values.text(ADVERTISED_HOST.key())),
+                        values.isOn(DIRECT_IN_SUBNET.key()));
         RemotingRoutes routes = new RemotingRoutes();
         MqAdminRoutes.addTo(routes, context.services().get(BrokerAdmin.class), routeTable);
         ClientRoutes.addTo(routes, broker, routeTable, context.platform().clock());

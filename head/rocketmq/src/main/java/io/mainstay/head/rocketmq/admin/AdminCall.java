@@ -20,14 +20,14 @@ import java.util.SortedMap;
 /// @param primary the address of that node
 record AdminCall(RemotingCommand request, AdminSession admin, boolean isPrimary, String primary) {
 
-    /// The primary is the reachable node with the lowest id, or any if all share a load balancer's address.
+    /// The primary is the reachable node with the lowest id, or this one if the route has only one address.
     ///
     /// @param route the distinct addresses of this node and the other reachable ones
     static AdminCall of(RemotingCommand request, AdminSession admin, Collection<String> route) {
         SortedMap<Integer, String> others = admin.broker().remoteEndpoints(RouteTable.BROKER_PORT);
         var lowest = others.headMap(admin.broker().nodeId()).firstEntry();
-        if (lowest != null) {
-            return new AdminCall(request, admin, route.size() == 1, lowest.getValue());
+        if (lowest != null && route.size() > 1) {
+            return new AdminCall(request, admin, false, lowest.getValue());
         }
         String own =
                 route.stream()

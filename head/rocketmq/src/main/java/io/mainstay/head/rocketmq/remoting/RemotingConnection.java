@@ -70,7 +70,7 @@ public final class RemotingConnection {
         remote = (InetSocketAddress) channel.remoteAddress();
         local = (InetSocketAddress) channel.localAddress();
         address = remote.getAddress().getHostAddress() + ":" + remote.getPort();
-        storeHost = services.routeTable().storeHost(local);
+        storeHost = services.routeTable().storeHost(local, remote);
         traffic = TcpServer.trafficOf(channel);
         login = new RemotingLogin(services, channel);
         reads = new ConnectionReads(channel);
@@ -86,6 +86,10 @@ public final class RemotingConnection {
     /// Returns the client's `host:port`.
     public String address() {
         return address;
+    }
+
+    InetSocketAddress remote() {
+        return remote;
     }
 
     InetSocketAddress local() {

@@ -8,10 +8,16 @@ import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,11 +34,22 @@ public final class RouteTable {
     private final @Nullable AdvertisedAddress advertised;
     private final @Nullable InetAddress advertisedIp;
 
+    /// The subnets whose clients bypass the advertised address.
+    private final List<InterfaceAddress> directSubnets;
+
     /// 0 until the broker's port is open.
-    private volatile int port;
+    private volatile int boundPort;
 
     /// May block to resolve the advertised host.
-    public RouteTable(Broker broker, @Nullable AdvertisedAddress advertised) {
+    public RouteTable(
+            Broker broker, @Nullable AdvertisedAddress advertised, boolean isDirectInSubnet)
+            throws SocketException {
+        directSubnets =
+                isDirectInSubnet
+                        ? NetworkInterface.networkInterfaces()
+                                .flatMap(each -> each.getInterfaceAddresses().stream())
+                                .toList()
+                        : List.of();
         this.broker = broker;
         this.advertised = advertised;
         this.advertisedIp =
@@ -43,20 +60,55 @@ public final class RouteTable {
 
     /// Returns the endpoint to which other nodes direct clients.
     Endpoint onListening(Endpoint bound) {
-        port = advertised == null || advertised.port() == 0 ? bound.port() : advertised.port();
+        boundPort = bound.port();
         return advertised == null
                 ? bound
-                : new Endpoint(bound.id(), bound.scheme(), advertised.host(), port);
+                : new Endpoint(
+                        bound.id(), bound.scheme(), advertised.host(), advertisedPortOr(boundPort));
     }
 
-    InetSocketAddress storeHost(InetSocketAddress local) {
-        return new InetSocketAddress(
-                advertisedIp == null ? local.getAddress() : advertisedIp,
-                port == 0 ? local.getPort() : port);
+    private int advertisedPortOr(int port) {
+        return advertised == null || advertised.port() == 0 ? port : advertised.port();
+    }
+
+    InetSocketAddress storeHost(InetSocketAddress local, InetSocketAddress remote) {
+        int port = boundPort == 0 ? local.getPort() : boundPort;
+        return isDirect(local, remote)
+                ? new InetSocketAddress(local.getAddress(), port)
+                : new InetSocketAddress(
+                        advertisedIp == null ? local.getAddress() : advertisedIp,
+                        advertisedPortOr(port));
+    }
+
+    private boolean isDirect(InetSocketAddress local, InetSocketAddress remote) {
+        return directSubnets.stream()
+                .anyMatch(
+                        subnet ->
+                                subnet.getAddress().equals(local.getAddress())
+                                        && isNeighbor(
+                                                local.getAddress(),
+                                                subnet.getNetworkPrefixLength(),
+                                                remote.getAddress()));
+    }
+
+    /// Connections through a published port come from outside the subnet, from its gateway, or from the container's own address.
+    static boolean isNeighbor(InetAddress own, int prefixBits, InetAddress client) {
+        int hostBits = own.getAddress().length * Byte.SIZE - prefixBits;
+        BigInteger subnet =
+                new BigInteger(1, own.getAddress()).shiftRight(hostBits).shiftLeft(hostBits);
+        BigInteger host = new BigInteger(1, client.getAddress()).xor(subnet);
+        return host.bitLength() > 1 && host.bitLength() <= hostBits && !client.equals(own);
     }
 
     /// Returns the `host:port` of each broker name.
     public SortedMap<String, String> brokers(RemotingConnection connection) {
+        if (isDirect(connection.local(), connection.remote())) {
+            // Only the advertised addresses of the other nodes are known.
+            return new TreeMap<>(
+                    Map.of(
+                            RocketMqNames.BROKER,
+                            NetUtil.toSocketAddressString(connection.storeHost())));
+        }
         SortedMap<Integer, String> nodes = new TreeMap<>(broker.remoteEndpoints(BROKER_PORT));
         String host =
                 advertised == null

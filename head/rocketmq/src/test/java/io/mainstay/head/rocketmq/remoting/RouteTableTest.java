@@ -3,13 +3,34 @@ package io.mainstay.head.rocketmq.remoting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 class RouteTableTest {
+    @ParameterizedTest
+    @CsvSource({
+        "172.18.0.3,true",
+        "172.18.255.1,true",
+        "172.18.0.1,false",
+        "172.18.0.2,false",
+        "172.19.0.3,false",
+        "192.168.65.1,false"
+    })
+    void onlyOtherContainersAreNeighbors(String client, boolean expected) {
+        assertThat(
+                        RouteTable.isNeighbor(
+                                InetAddress.ofLiteral("172.18.0.2"),
+                                16,
+                                InetAddress.ofLiteral(client)))
+                .isEqualTo(expected);
+    }
+
     @Test
     void clientsSpreadEvenlyAndMoveOnlyIfTheirNodeFails() {
         SortedMap<Integer, String> nodes =
