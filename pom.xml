@@ -290,6 +290,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-configuration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-rocketmq</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-lua</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-keyspace</artifactId><version>${project.version}</version></dependency>

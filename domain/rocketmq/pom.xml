@@ -21,6 +21,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- The oracle of MessageFilterTest. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-filter</artifactId><version>5.3.3</version><scope>test</scope>

@@ -29,4 +29,13 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- Provides the simulated topics to RocketMQ's simulation. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>simulation</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /// Runs the broker's expensive and deferred tasks. Its threads start with the first task. Thread-safe.
-final class BrokerScheduler implements Executor, AutoCloseable {
+class BrokerScheduler implements Executor, AutoCloseable {
     private final Threads threads;
     private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
 
