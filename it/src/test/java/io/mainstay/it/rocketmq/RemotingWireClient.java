@@ -15,6 +15,7 @@ import org.apache.rocketmq.remoting.protocol.SerializeType;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -34,8 +35,12 @@ public final class RemotingWireClient implements AutoCloseable {
 
     /// @param address `host:port`
     public RemotingWireClient(String address) throws IOException {
+        this(address, null);
+    }
+
+    RemotingWireClient(String address, InetAddress source) throws IOException {
         URI uri = URI.create("tcp://" + address);
-        socket = new Socket(uri.getHost(), uri.getPort());
+        socket = new Socket(uri.getHost(), uri.getPort(), source, 0);
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -82,6 +87,13 @@ public final class RemotingWireClient implements AutoCloseable {
 
     private RemotingCommand read() throws Exception {
         return RemotingCommand.decode(in.readNBytes(in.readInt()));
+    }
+
+    /// Returns the length of the next frame, without keeping it.
+    int skipFrame() throws IOException {
+        int bytes = in.readInt();
+        in.skipNBytes(bytes);
+        return bytes;
     }
 
     RemotingCommand nextResponse() throws Exception {

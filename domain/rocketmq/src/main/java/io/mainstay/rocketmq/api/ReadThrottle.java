@@ -12,4 +12,9 @@ public interface ReadThrottle extends Executor {
     default void admit(Supplier<CompletableFuture<?>> read) {
         var _ = read.get();
     }
+
+    /// Runs a task once, when the results so far have left this node or the client turns out to be slow.
+    default void afterSend(Runnable task) {
+        task.run();
+    }
 }

@@ -49,6 +49,7 @@ public final class MessageReader {
     private final Function<String, TopicStore> stores;
     private final BrokerScheduler scheduler;
     private final Clock clock;
+    private final LargeReadBudget largeReads;
 
     /// The polls that wait for the same record share one wait in the topic store. Guarded by `this`.
     private final Map<Tail, Set<Poll>> waiting = new HashMap<>();
@@ -64,6 +65,7 @@ public final class MessageReader {
         this.stores = stores;
         this.scheduler = scheduler;
         this.clock = clock;
+        largeReads = new LargeReadBudget(scheduler);
     }
 
     /// Reads from a replica that may lag. Cancelling the result ends the wait.
@@ -157,6 +159,7 @@ public final class MessageReader {
 
     /// Ends the polls that have timed out or were cancelled.
     synchronized void tick() {
+        largeReads.wakeWaiters();
         long nowNanos = clock.nanoTime();
         for (Set<Poll> polls : waiting.values()) {
             for (Iterator<Poll> each = polls.iterator(); each.hasNext(); ) {
@@ -225,7 +228,7 @@ public final class MessageReader {
             CompletableFuture<ReadOutcome> outcome = new CompletableFuture<>();
             store.readOrForward(
                     new ReadRequest(topic, queue, offset, bytes, true), 0, outcome::complete);
-            return outcome.thenComposeAsync(this::onOutcome, throttle)
+            return outcome.thenCompose(this::decodeWithinBudget)
                     .whenComplete(
                             (_, failure) -> {
                                 if (failure != null) {
@@ -237,6 +240,20 @@ public final class MessageReader {
                                                             String.valueOf(failure.getCause())));
                                 }
                             });
+        }
+
+        private CompletableFuture<Void> decodeWithinBudget(ReadOutcome outcome) {
+            int bytes = outcome instanceof ReadOutcome.Found found ? found.records().bytes() : 0;
+            boolean isLarge = bytes >= LargeReadBudget.MIN_BYTES;
+            if (isLarge && !largeReads.tryAcquire(bytes, this::start)) {
+                return CompletableFuture.allOf();
+            }
+            CompletableFuture<Void> decoded =
+                    completedFuture(outcome).thenComposeAsync(this::onOutcome, throttle);
+            return isLarge
+                    ? decoded.whenComplete(
+                            (_, _) -> throttle.afterSend(() -> largeReads.release(bytes)))
+                    : decoded;
         }
 
         private BrokerException unreadable(String why) {

@@ -1,17 +1,20 @@
 package io.mainstay.head.rocketmq.remoting;
 
 import io.mainstay.rocketmq.api.ReadThrottle;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Limits the requests of one connection that load messages: a few at a time, and none while the client is not reading. Thread-safe; the state is confined to the event loop.
 public final class ConnectionReads implements ReadThrottle {
     private static final int MAX_IN_FLIGHT = 16;
+    private static final long SLOW_CLIENT_MS = 1_000;
 
     private final Channel channel;
     private final Deque<Supplier<CompletableFuture<?>>> waiting = new ArrayDeque<>();
@@ -36,6 +39,27 @@ public final class ConnectionReads implements ReadThrottle {
                 () -> {
                     waiting.add(read);
                     startWaiting();
+                });
+    }
+
+    @Override
+    public void afterSend(Runnable task) {
+        execute(
+                () -> {
+                    if (channel.isWritable()) {
+                        task.run();
+                        return;
+                    }
+                    var timeout =
+                            channel.eventLoop()
+                                    .schedule(task, SLOW_CLIENT_MS, TimeUnit.MILLISECONDS);
+                    channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                            .addListener(
+                                    _ -> {
+                                        if (timeout.cancel(false)) {
+                                            task.run();
+                                        }
+                                    });
                 });
     }
 

@@ -19,17 +19,20 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/// Tests the key index and idle groups' offsets across kills, on three nodes with small heaps.
+/// Tests lookups, idle groups, routes and large pulls on three nodes with small heaps.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-class RocketMqRestartTest {
+class RemotingSmallHeapTest {
     private static final int MESSAGES = Integer.getInteger("messages", 200_000);
 
     @TempDir static Path home;
@@ -37,7 +40,12 @@ class RocketMqRestartTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.processes(home, 3);
+        cluster =
+                TestCluster.processes(
+                        home,
+                        3,
+                        "rocketmq.advertised-host=localhost",
+                        "rocketmq.direct-in-subnet=true");
         cluster.awaitBalanced();
     }
 
@@ -121,6 +129,66 @@ class RocketMqRestartTest {
             assertThat(wire.call(215, "topic=large").getCode()).isZero();
         }
         eventually(() -> assertThat(indexFiles()).isEmpty());
+    }
+
+    @Test
+    void neighborGetsTheAddressThatItConnectedTo() throws Exception {
+        try (var host = connect(2);
+                var neighbor =
+                        new RemotingWireClient(
+                                cluster.node(2).rocketMqAddress(),
+                                InetAddress.ofLiteral("127.0.0.5"))) {
+            for (int code : List.of(105, 106)) {
+                assertThat(host.call(code, "topic=TBW102").getBody())
+                        .asString()
+                        .contains("localhost:")
+                        .doesNotContain("127.0.0.1");
+                assertThat(neighbor.call(code, "topic=TBW102").getBody())
+                        .asString()
+                        .containsOnlyOnce("127.0.0.1:")
+                        .doesNotContain("localhost");
+            }
+        }
+    }
+
+    @Test
+    void largeMessageReachesManyWaitingConsumers() throws Exception {
+        List<Callable<Integer>> consumers = new ArrayList<>();
+        try (var producer = connect(2);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            producer.send("fanout", "", "first");
+            for (int i = 0; i < 40; i++) {
+                RemotingWireClient wire = connect(2);
+                for (int group = 0; group < 4; group++) {
+                    wire.write(
+                            wire.request(
+                                    11,
+                                    RemotingWireClient.queueFields("g" + group, "fanout")
+                                            + "&sysFlag=6&queueOffset=1",
+                                    null));
+                }
+                consumers.add(
+                        () -> {
+                            try (wire) {
+                                int received = 0;
+                                for (int group = 0; group < 4; group++) {
+                                    received += wire.skipFrame() >> 22;
+                                }
+                                return received;
+                            }
+                        });
+            }
+            assertThat(
+                            producer.call(
+                                            310,
+                                            RemotingWireClient.sendFields("fanout", ""),
+                                            new byte[4 << 20])
+                                    .getCode())
+                    .isZero();
+            for (var received : threads.invokeAll(consumers)) {
+                assertThat(received.get()).isEqualTo(4);
+            }
+        }
     }
 
     @Test
