@@ -184,6 +184,7 @@ final class AccessProbes {
                         basic(),
                         new Amqp10Probes(node).all(),
                         new RemotingProbes(node).all(),
+                        new RocketMqGrpcProbes(node).all(),
                         new NacosProbes(node).all(),
                         new RedisProbes(node).all())
                 .flatMap(List::stream)

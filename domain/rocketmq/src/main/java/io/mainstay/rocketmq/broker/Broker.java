@@ -10,11 +10,14 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.StoredMessage;
+import io.mainstay.rocketmq.index.KeyIndex;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.MessageId;
@@ -43,12 +46,15 @@ public final class Broker implements AutoCloseable {
     final OffsetCommitter offsets;
     final BrokerMetrics metrics = new BrokerMetrics();
 
+    private final ClusterClock clusterClock;
     private final TopicNamespaces namespaces;
     private final BrokerSettings settings;
     private final BooleanSupplier isFinalized;
     private final MessageReader reader;
     private final MessageWriter writer;
     private final ClientRegistry clients;
+    private final KeyIndex keyIndex;
+    private final MessageRates rates;
 
     /// The groups that have recently passed their namespace's quota.
     private final Set<GroupKey> withinQuota = ConcurrentHashMap.newKeySet();
@@ -61,6 +67,7 @@ public final class Broker implements AutoCloseable {
             BooleanSupplier isFinalized) {
         this.isFinalized = isFinalized;
         clock = platform.clock();
+        clusterClock = services.get(ClusterClock.class);
         settings = BrokerSettings.of(values);
         namespaces = services.get(TopicNamespaces.class);
         held = services.get(HeldRecords.class);
@@ -70,6 +77,8 @@ public final class Broker implements AutoCloseable {
         writer = new MessageWriter(name -> namespaces.in(name).store(), held, scheduler, clock);
         offsets = new OffsetCommitter(name -> namespaces.in(name).groupOffsets(), scheduler, clock);
         clients = new ClientRegistry(services.get(PeerRpc.class), clock);
+        keyIndex = new KeyIndex(platform, services.get(PeerRpc.class), namespaces);
+        rates = new MessageRates(services.get(PeerRpc.class), clock);
         held.setChecker(this::checkTransaction, settings.checkIntervalMs(), settings.maxChecks());
         ServiceRuntime runtime = services.get(ServiceRuntime.class);
         runtime.every(ServiceRuntime.TICK, scheduler::tick);
@@ -78,6 +87,18 @@ public final class Broker implements AutoCloseable {
         runtime.every(Duration.ofSeconds(1), offsets::flushAll);
         runtime.every(Duration.ofSeconds(10), clients::expireMembers);
         runtime.every(Duration.ofSeconds(30), withinQuota::clear);
+        runtime.every(Duration.ofSeconds(30), rates::expire);
+        runtime.every(Duration.ofSeconds(5), ifFinalized(keyIndex::tick));
+        OffsetRenewer renewer = new OffsetRenewer(namespaces, clock);
+        runtime.every(Duration.ofSeconds(5), ifFinalized(renewer::tick));
+    }
+
+    private Runnable ifFinalized(Runnable task) {
+        return () -> {
+            if (isFinalized.getAsBoolean()) {
+                task.run();
+            }
+        };
     }
 
     /// Returns the broker as a user may use it in its home namespace. Cheap.
@@ -121,6 +142,12 @@ public final class Broker implements AutoCloseable {
         return false;
     }
 
+    /// Returns the time up to which timers are due.
+    long reachedMs() {
+        ClockReading reading = clusterClock.read();
+        return reading.reachedMs(reading.localMs());
+    }
+
     CompletableFuture<GroupAdmission> checkQuota(GroupKey key, GroupQuota quota) {
         if (!quota.needsCheck(key.name()) || withinQuota.contains(key)) {
             return completedFuture(GroupAdmission.ADMITTED);
@@ -161,8 +188,12 @@ public final class Broker implements AutoCloseable {
         return clients;
     }
 
-    public BrokerMetrics metrics() {
-        return metrics;
+    public KeyIndex keyIndex() {
+        return keyIndex;
+    }
+
+    public MessageRates rates() {
+        return rates;
     }
 
     /// Returns the executor for work that is too expensive for an event loop or an apply thread.
@@ -176,6 +207,7 @@ public final class Broker implements AutoCloseable {
 
     @Override
     public void close() {
+        keyIndex.close();
         scheduler.close();
     }
 }

@@ -191,18 +191,27 @@ public final class BrokerSession {
         Hold hold = null;
         for (Message message : messages) {
             Message.checkBodySize(message.body());
-            hold = HoldPolicy.of(message, broker.clock.wallMs(), broker.settings().firstCheckMs());
+            hold = HoldPolicy.of(message, broker::reachedMs, broker.settings().firstCheckMs());
             if (hold != null && messages.size() > 1) {
                 throw BrokerException.invalidMessage(
                         "A batch cannot have delayed or transactional messages");
             }
         }
+        broker.rates().add(new MessageRates.Flow(namespace.name(), false, "", ""), messages.size());
         return counting(
                 broker.metrics.sent,
                 messages.size(),
                 hold == null
                         ? broker.writer().append(topic, queue, messages)
-                        : broker.writer().hold(topic, queue, messages.getFirst(), hold));
+                        : broker.writer()
+                                .hold(
+                                        topic,
+                                        hold.half()
+                                                ? HoldPolicy.queueOfHalf(
+                                                        messages.getFirst(), topic.partitions())
+                                                : queue,
+                                        messages.getFirst(),
+                                        hold));
     }
 
     private static CompletableFuture<SendReceipt> counting(
@@ -369,6 +378,12 @@ public final class BrokerSession {
                                                     return found.map(TopicStore.TimedOffset::offset)
                                                             .orElse(range.stableEnd());
                                                 }));
+    }
+
+    /// Counts messages that are sent to a consumer.
+    public void onDelivered(String group, String topic, int messages) {
+        broker.metrics.delivered.add(messages);
+        broker.rates().add(new MessageRates.Flow(namespace.name(), true, group, topic), messages);
     }
 
     public GroupConfig groupConfig(String group) {
