@@ -1,6 +1,7 @@
 package io.mainstay.it.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
@@ -9,6 +10,7 @@ import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.NodeProcess;
 
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -101,6 +103,10 @@ class OpenWireFailoverTest extends JmsTestBase {
                     .createConsumer(in);
             runUnder(
                     () -> {
+                        var otherNode =
+                                new ActiveMQConnectionFactory("tcp://127.0.0.1:" + ports.getLast());
+                        assertThatThrownBy(() -> connect(otherNode, name))
+                                .isInstanceOf(InvalidClientIDException.class);
                         for (NodeProcess node : cluster.nodes()) {
                             node.kill();
                             awaitProgress();

@@ -91,6 +91,9 @@ class OpenWireTest extends ActiveMqClientCases {
         session.createProducer(session.createQueue(name)).send(request);
         try (var connection = amqp()) {
             var channel = connection.createChannel();
+            // The client could not parse an advisory with this name.
+            channel.queueDeclare("jms.temp-queue.", false, true, false, null);
+            session();
             var got = channel.basicGet(name, true);
             assertThat(got.getBody()).asString(StandardCharsets.UTF_8).isEqualTo("😀");
             assertThat(got.getProps().getHeaders()).containsEntry("n", 1);
@@ -176,7 +179,7 @@ class OpenWireTest extends ActiveMqClientCases {
     }
 
     @Test
-    void fullQueueRejectsASend() throws Exception {
+    void fullQueueRejectsASendAndAWholeTransaction() throws Exception {
         try (var connection = amqp()) {
             connection
                     .createChannel()
@@ -190,6 +193,14 @@ class OpenWireTest extends ActiveMqClientCases {
         Session session = session();
         assertThatThrownBy(() -> send(session, session.createQueue(name), numbers(3)))
                 .isInstanceOf(ResourceAllocationException.class);
+
+        Queue in = session.createQueue(name + ".in");
+        send(session, in, "input");
+        Session transacted = session(Session.SESSION_TRANSACTED);
+        expect(transacted.createConsumer(in), "input");
+        send(transacted, session.createQueue(name), "result");
+        assertThatThrownBy(transacted::commit).isInstanceOf(JMSException.class);
+        expect(session.createConsumer(in), "input");
     }
 
     @Test

@@ -137,13 +137,6 @@ final class DispatchedMessages {
         return inOrder().filter(entry -> !buffered.containsKey(entry.dispatchNumber)).toList();
     }
 
-    /// Forgets the messages of a browser, which need no settlement.
-    void removeUpTo(long dispatchNumber) {
-        while (!buffered.isEmpty() && buffered.firstEntry().getKey() <= dispatchNumber) {
-            remove(buffered.firstEntry().getValue());
-        }
-    }
-
     void remove(Entry entry) {
         buffered.remove(entry.dispatchNumber);
         if (dispatched.remove(entry.key) == null) {

@@ -6,6 +6,7 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ClientTopology;
 import io.mainstay.messaging.jms.JmsClient;
 
 import java.util.HashMap;
@@ -69,6 +70,7 @@ final class OpenWireConsumeHandler {
             throw OpenWireRules.unsupported("consumer.retroactive");
         }
         String durable = info.subscription();
+        ClientTopology.checkLength("subscription name", durable == null ? "" : durable);
         // The client id is unique, so no other connection can use the subscription.
         if (durable != null
                 && consumers.values().stream()

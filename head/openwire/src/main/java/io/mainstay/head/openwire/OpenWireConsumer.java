@@ -55,6 +55,11 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private String producerName = "";
     private int prefetch;
     private int credit;
+
+    /// A browser's messages need no settlement, so they are only counted.
+    private long browsed;
+
+    private long browsedAndAcked;
     private boolean browsePaused;
     private boolean stopped;
     private long pullCount;
@@ -136,7 +141,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     }
 
     private void grantCredit() {
-        int wanted = prefetch - messages.bufferedCount();
+        int wanted = prefetch - messages.bufferedCount() - (int) (browsed - browsedAndAcked);
         if (stopped || browsePaused || wanted - credit < Math.max(1, prefetch / CREDIT_BATCHES)) {
             return;
         }
@@ -209,14 +214,16 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         }
         endPull();
         credit = Math.max(0, credit - 1);
-        long number = dispatchNumbers.getAsLong();
+        long number = info.browser() ? ++browsed : dispatchNumbers.getAsLong();
         OpenWireMessageId.Key key = keyOf(delivery, 0);
         if (renamed.remove(key) || messages.contains(key)) {
             key = keyOf(delivery, number);
         }
         OpenWireMessage message =
                 OpenWireDeliveryMapper.toMessage(delivery, info.destination(), key, number);
-        messages.add(message, tag);
+        if (!info.browser()) {
+            messages.add(message, tag);
+        }
         if (message.replyTo() != null && message.replyTo().isTemporary()) {
             advisor.announce(message.replyTo());
         }
@@ -247,7 +254,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
 
     void acknowledge(MessageAck ack, OpenWireTransactions transactions) throws ClientException {
         if (info.browser()) {
-            messages.removeUpTo(ack.last().dispatchNumber());
+            browsedAndAcked = Math.clamp(ack.last().dispatchNumber(), browsedAndAcked, browsed);
         } else if (ack.type() == AckType.DELIVERED && ack.first() == null && ack.count() == 1) {
             messages.markReplayed(ack.last());
         } else if (ack.type() == AckType.DELIVERED || ack.type() == AckType.REDELIVERED) {

@@ -89,7 +89,7 @@ final class OpenWireDeliveryMapper {
 
     /// A client fails its whole connection on a name that it cannot parse, which may be an empty
     /// one, a list, or one with options.
-    private static boolean isUsable(JmsDestination destination) {
+    static boolean isUsable(JmsDestination destination) {
         String name = destination.name();
         return !name.trim().isEmpty() && name.indexOf('?') < 0 && name.indexOf(',') < 0;
     }

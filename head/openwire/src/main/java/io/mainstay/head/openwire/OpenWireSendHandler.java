@@ -25,12 +25,16 @@ final class OpenWireSendHandler {
     /// Half of a queue's deduplication window, behind which a resent message counts as stored.
     private static final int MAX_PENDING_RESENDABLE = 2_048;
 
+    /// Backpressure acts between reads, and one read may decompress to a thousand times its size.
+    private static final long MAX_PENDING_INFLATED_BYTES = 4 << 20;
+
     private final OpenWireContext context;
     private final OpenWireResponder responder;
     private final OpenWireTransactions transactions;
     private final Set<OpenWireId> producersWithWindow = new HashSet<>();
 
     private int sendsSinceIdle;
+    private long inflatedSinceIdle;
 
     OpenWireSendHandler(OpenWireContext context, OpenWireTransactions transactions) {
         this.context = context;
@@ -144,8 +148,15 @@ final class OpenWireSendHandler {
         } else {
             publisher.publish(message, done);
         }
-        sendsSinceIdle = publisher.pendingCount() <= 1 ? 1 : sendsSinceIdle + 1;
-        if (responder.isFaultTolerant() && sendsSinceIdle >= MAX_PENDING_RESENDABLE) {
+        limitPending(publisher, send.message().compressed() ? message.bodyBytes() : 0);
+    }
+
+    private void limitPending(ClientPublisher publisher, int inflatedBytes) {
+        boolean wasIdle = publisher.pendingCount() <= 1;
+        sendsSinceIdle = (wasIdle ? 0 : sendsSinceIdle) + 1;
+        inflatedSinceIdle = (wasIdle ? 0 : inflatedSinceIdle) + inflatedBytes;
+        if (inflatedSinceIdle > MAX_PENDING_INFLATED_BYTES
+                || (responder.isFaultTolerant() && sendsSinceIdle >= MAX_PENDING_RESENDABLE)) {
             context.socket().await(publisher.whenIdle(), _ -> {});
         }
     }

@@ -115,7 +115,7 @@ final class TempDestinationAdvisor {
 
     private void report(QueueView queue, VhostView now) {
         JmsDestination destination = JmsDestination.ofQueue(queue.name());
-        if (destination.isTemporary()) {
+        if (destination.isTemporary() && OpenWireDeliveryMapper.isUsable(destination)) {
             unconfirmed.remove(destination);
             send(destination, now.queue(queue.name()) == null);
         }
