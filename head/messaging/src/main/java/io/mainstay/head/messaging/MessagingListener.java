@@ -10,6 +10,8 @@ import io.mainstay.messaging.client.ClientServices;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -31,6 +33,9 @@ public record MessagingListener(
 
     /// Sockets allowed beyond the connection limit, for clients that are in the handshake or about to be rejected for exceeding the limit.
     private static final int SPARE_SOCKETS = 1024;
+
+    private static final int MAX_LOGGED_CHARS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(MessagingListener.class);
 
     /// Call it when a head starts, not while it is prepared.
     public static MessagingListener of(HeadContext context, ClientProtocol protocol) {
@@ -75,5 +80,11 @@ public record MessagingListener(
                 listed.onAlarmChanged();
             }
         }
+    }
+
+    /// Logs an event of a client. The message may quote its input.
+    void log(@Nullable SocketAddress client, String message) {
+        String shortened = message.substring(0, Math.min(message.length(), MAX_LOGGED_CHARS));
+        LOG.info("{} client {}: {}", protocol, client, shortened.replaceAll("\\p{Cntrl}", " "));
     }
 }

@@ -12,9 +12,7 @@ import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientDetails;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -47,8 +45,6 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     private static final long CLOSE_TIMEOUT_MS = 15_000;
     private static final long THROTTLE_CHECK_MS = 2;
     private static final long RETRY_DELAY_MS = 100;
-    private static final long LINGER_CHECK_MS = 50;
-    private static final int MAX_LOGGED_CHARS = 500;
 
     /// The continuation of a request.
     public interface Step<T> {
@@ -545,25 +541,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         channel().flush();
         Future<?> timer = Check.present(closeTimer, "the connection is not closing");
         channel().closeFuture().addListener(_ -> timer.cancel(false));
-        closeWhenQuiet(failed ? -1 : activity.bytesIn.get());
-    }
-
-    /// Closing a socket with unread input resets it, and the client could miss the last frame.
-    private void closeWhenQuiet(long bytesBefore) {
-        long bytes = activity.bytesIn.get();
-        if (!channel().isActive()) {
-            return;
-        }
-        if (bytes != bytesBefore) {
-            schedule(LINGER_CHECK_MS, () -> closeWhenQuiet(bytes));
-        } else {
-            // Bypasses the codecs, and completes after all earlier output.
-            channel()
-                    .pipeline()
-                    .firstContext()
-                    .writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(ChannelFutureListener.CLOSE);
-        }
+        activity.closeWhenQuiet(failed ? -1 : activity.bytesIn.get());
     }
 
     @Override
@@ -599,17 +577,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// The message may quote the client's input.
-    private void log(String message) {
-        LOG.info(
-                "{} client {}: {}",
-                listener.protocol(),
-                channel().remoteAddress(),
-                message.substring(0, Math.min(message.length(), MAX_LOGGED_CHARS))
-                        .replaceAll("\\p{Cntrl}", " "));
-    }
-
-    private Future<?> schedule(long delayMs, Runnable action) {
+    Future<?> schedule(long delayMs, Runnable action) {
         return channel().eventLoop().schedule(action, delayMs, TimeUnit.MILLISECONDS);
     }
 
@@ -620,5 +588,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         } catch (RejectedExecutionException e) {
             LOG.debug("Dropped a task for {}: its event loop has shut down", channel());
         }
+    }
+
+    private void log(String message) {
+        listener.log(channel().remoteAddress(), message);
     }
 }

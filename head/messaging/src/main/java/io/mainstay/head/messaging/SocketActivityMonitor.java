@@ -2,7 +2,9 @@ package io.mainstay.head.messaging;
 
 import io.mainstay.messaging.client.SingleWriterCounter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
@@ -15,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 /// Counts the bytes of a [MessagingSocket], sends heartbeats while it is idle, and reports a client that has stopped sending. Any byte counts as a heartbeat. Confined to the event loop, except for the counts.
 final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnable {
     private static final long MIN_CHECK_MS = 50;
+    private static final long LINGER_CHECK_MS = 50;
 
     /// A timeout is detected at most a sixth late.
     private static final int CHECKS_PER_TIMEOUT = 6;
@@ -95,5 +98,23 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
         }
         sinceWrite = 0;
         context.write(message, promise);
+    }
+
+    /// Closing a socket with unread input resets it, and the client could miss the last frame.
+    void closeWhenQuiet(long bytesBefore) {
+        long bytes = bytesIn.get();
+        if (!socket.channel().isActive()) {
+            return;
+        }
+        if (bytes != bytesBefore) {
+            socket.schedule(LINGER_CHECK_MS, () -> closeWhenQuiet(bytes));
+        } else {
+            // Bypasses the codecs, and completes after all earlier output.
+            socket.channel()
+                    .pipeline()
+                    .firstContext()
+                    .writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(ChannelFutureListener.CLOSE);
+        }
     }
 }
