@@ -4,6 +4,7 @@ import org.junit.jupiter.api.DynamicTest;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -33,6 +34,25 @@ public enum RocketMqClientVersion {
         System.setProperty("rocketmq.client.logRoot", HOME.toString());
         System.setProperty("rocketmq.client.localOffsetStoreDir", HOME.toString());
         System.setProperty("rocketmq.client.rebalance.waitInterval", "2000");
+        pinVersion(VERSION_4);
+        pinVersion(RocketMqClientVersion.class.getClassLoader());
+    }
+
+    /// A client reads its own version from a system property, which both versions would share.
+    private static void pinVersion(ClassLoader loader) {
+        try {
+            Field version =
+                    loader.loadClass("org.apache.rocketmq.remoting.protocol.RemotingCommand")
+                            .getDeclaredField("configVersion");
+            version.setAccessible(true);
+            version.set(
+                    null,
+                    loader.loadClass("org.apache.rocketmq.common.MQVersion")
+                            .getField("CURRENT_VERSION")
+                            .get(null));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /// Creates an object of the package `stock`. Use it through an interface from outside that package.
