@@ -5,31 +5,15 @@ import static io.mainstay.topics.service.SimulatedBroker.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
-import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
-import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
-import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.command.PartitionCommandCodec;
-import io.mainstay.topics.command.TopicMetadataCommand;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /// Runs held records and queue locks under crashes, network partitions, leader changes, replica
 /// moves, clock skew and rejected writes.
@@ -105,9 +89,7 @@ class HeldSimulationTest {
         }
     }
 
-    private static final class Clients implements SimWorkload {
-        private final Map<SimHost, SimulatedBroker> byHost = new IdentityHashMap<>();
-        private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
+    private static final class Clients extends SimulatedTopics {
         private final boolean shortLeases;
         private SimulatedCluster cluster;
         private long busyAtNanos = -1;
@@ -119,16 +101,9 @@ class HeldSimulationTest {
         }
 
         @Override
-        public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            return byHost.computeIfAbsent(host, life -> new SimulatedBroker(life, false))
-                    .machines(group);
-        }
-
-        @Override
         public void onNodeStarted(SimHost host) {
-            SimulatedBroker broker = byHost.get(host);
-            byHost.keySet().removeIf(other -> other.node() == host.node() && !other.equals(host));
-            broker.start(new PeerRpc(links.link(host)));
+            super.onNodeStarted(host);
+            SimulatedBroker broker = brokerOf(host);
             if (cluster == null) {
                 cluster = new SimulatedCluster(host);
                 messages = new SimulatedHeldMessages(cluster);
@@ -137,15 +112,6 @@ class HeldSimulationTest {
             }
             cluster.brokers.put(host.node(), broker);
             messages.attach(broker);
-            host.every(
-                    100 * MS,
-                    () -> {
-                        if (!cluster.healed && host.random().nextInt(10) == 0) {
-                            broker.reject(
-                                    ProposalOutcome.Reason.OVERLOADED,
-                                    host.random().nextLong(30 * MS));
-                        }
-                    });
         }
 
         private void startClients() {
@@ -156,30 +122,8 @@ class HeldSimulationTest {
         }
 
         @Override
-        public boolean repeatsCommands() {
-            return true;
-        }
-
-        /// Creates the topic in `meta`; does nothing in the other raft groups.
-        @Override
-        public Command command(int group, long number, RandomGenerator random) {
-            var create =
-                    new TopicChange.Create(
-                            SimulatedCluster.TOPIC, SimulatedCluster.PARTITIONS, Map.of());
-            return GroupKind.META.has(group)
-                    ? new Command(
-                            MachineId.TOPICS,
-                            FormatLevel.V0_3,
-                            TopicMetadataCommandCodec.encode(
-                                    new TopicMetadataCommand.Change(new UUID(7, 7), create)))
-                    : new Command(
-                            MachineId.LOGS,
-                            PartitionCommandCodec.LEVEL,
-                            PartitionCommandCodec.delete(0));
-        }
-
-        @Override
         public void onHealed() {
+            super.onHealed();
             cluster.healed = true;
         }
 
