@@ -30,10 +30,17 @@ public final class LuaTable {
     private boolean frozen;
 
     /// The positions of keys. A `HashMap` stays logarithmic under hash collisions only if the keys
-    /// are comparable, so strings are kept apart from numbers.
-    private record KeyIndex(Map<Object, Integer> strings, Map<Object, Integer> others) {
+    /// are comparable with each other. A script controls the hashes of strings and of numbers, so
+    /// each has its own map.
+    private record KeyIndex(
+            Map<Object, Integer> strings,
+            Map<Object, Integer> numbers,
+            Map<Object, Integer> others) {
         Map<Object, Integer> of(@Nullable Object key) {
-            return key instanceof String ? strings : others;
+            if (key instanceof String) {
+                return strings;
+            }
+            return key instanceof Double ? numbers : others;
         }
     }
 
@@ -209,7 +216,10 @@ public final class LuaTable {
         keys = new Object[capacity];
         values = new Object[capacity];
         keyCount = 0;
-        index = capacity > MAX_SCANNED_KEYS ? new KeyIndex(new HashMap<>(), new HashMap<>()) : null;
+        index =
+                capacity > MAX_SCANNED_KEYS
+                        ? new KeyIndex(new HashMap<>(), new HashMap<>(), new HashMap<>())
+                        : null;
         for (int slot = 0; slot < oldKeys.length; slot++) {
             if (oldValues[slot] != null) {
                 addKey(Objects.requireNonNull(oldKeys[slot]), oldValues[slot]);

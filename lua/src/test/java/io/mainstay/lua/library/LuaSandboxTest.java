@@ -11,6 +11,7 @@ import io.mainstay.lua.runtime.LuaState;
 import io.mainstay.platform.sim.Fuzzer;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -222,5 +223,19 @@ class LuaSandboxTest {
                 return calls
                 """);
         assertThat((Double) calls).isGreaterThan(30_000);
+    }
+
+    /// The numbers have the hash of `true`. Searching them all at each lookup would take hours.
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void collidingKeysOfAnotherTypeDoNotSlowLookups() {
+        String script =
+                """
+                local t = {}
+                for i = 1, 1e5 do t[struct.unpack('d', struct.pack('II', bit.bxor(i, 1231), i))] = 1 end
+                while not t[true] do end
+                """;
+        assertThatThrownBy(() -> run(SANDBOX.open(10 * STEPS, 10 * BYTES, 1), script))
+                .hasMessageContaining("Step");
     }
 }
