@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Runs the largest requests on a full keyspace with 256 MiB of heap. A log entry that exhausts the
@@ -36,9 +37,7 @@ class RedisHeapTest {
 
     @Test
     void nodeSurvivesAndRestarts(@TempDir Path home) throws IOException {
-        try (NodeProcess node =
-                NodeProcess.start(
-                        JavaProcess.sameJava(), List.of("-XX:+ExitOnOutOfMemoryError"), home)) {
+        try (NodeProcess node = start(home)) {
             try (var client = new RawRedisSocket(node.redisPort())) {
                 client.call(
                         "SETRANGE small 20000 v", "SETRANGE short 4900 v", "SETRANGE half 2400 v");
@@ -63,6 +62,41 @@ class RedisHeapTest {
                 assertThat(client.call("STRLEN big")).isEqualTo(":60000000");
             }
         }
+    }
+
+    @Test
+    void floodsOfMessagesCostAtMostTheSubscribers(@TempDir Path home) throws IOException {
+        List<RawRedisSocket> subscribers = new ArrayList<>();
+        try (NodeProcess node = start(home);
+                var client = new RawRedisSocket(node.redisPort());
+                var matcher = new RawRedisSocket(node.redisPort())) {
+            matcher.call("PSUBSCRIBE *" + "a".repeat(200) + "b");
+            assertThat(
+                            client.call(
+                                    eval(
+                                            "for i = 1, 1000 do redis.call('PUBLISH', string.rep('a', 2e4), '') end")))
+                    .isEqualTo("$-1");
+            assertThat(matcher.read()).isEqualTo(RawRedisSocket.CLOSED);
+
+            for (int i = 0; i < 400; i++) {
+                subscribers.add(new RawRedisSocket(node.redisPort()));
+                subscribers.getLast().call("SUBSCRIBE c");
+            }
+            assertThat(
+                            client.call(
+                                    eval("for i = 1, 1e5 do redis.call('PUBLISH', 'c', '') end"),
+                                    "INCR n"))
+                    .isEqualTo("$-1 | :1");
+        } finally {
+            for (RawRedisSocket subscriber : subscribers) {
+                subscriber.close();
+            }
+        }
+    }
+
+    private static NodeProcess start(Path home) {
+        return NodeProcess.start(
+                JavaProcess.sameJava(), List.of("-XX:+ExitOnOutOfMemoryError"), home);
     }
 
     private static String eval(String script) {

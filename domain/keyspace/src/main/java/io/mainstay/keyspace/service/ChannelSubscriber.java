@@ -19,10 +19,20 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ChannelSubscriber {
     private static final int MAX_SUBSCRIPTIONS = 100_000;
     private static final long MAX_QUEUED_BYTES = 32L << 20;
+
+    /// A subscriber may be this far behind even while the node's share for deliveries is full.
+    private static final int GUARANTEED_BYTES = 1 << 10;
+
     private static final int DELIVERY_BYTES = 64;
     private static final int MAX_DELIVERIES_PER_TASK = 1024;
 
-    record Delivery(SubscriptionKind kind, Bytes name, KeyspaceEvent.Message message) {
+    /// @param receivers the number of subscribers that share the message
+    record Delivery(
+            SubscriptionKind kind, Bytes name, KeyspaceEvent.Message message, int receivers) {
+        long heapBytes() {
+            return DELIVERY_BYTES + bytes() / receivers;
+        }
+
         long bytes() {
             return (long) DELIVERY_BYTES
                     + message.channel().array().length
@@ -77,7 +87,10 @@ final class ChannelSubscriber {
     void offer(Delivery delivery) {
         if (queuedBytes.get() > MAX_QUEUED_BYTES) {
             onLost("more than 32 MiB of messages are waiting for this subscriber");
+        } else if (queuedBytes.get() > GUARANTEED_BYTES && table.deliveries.isFull()) {
+            onLost("the messages for this node's subscribers fill their share of the heap");
         } else if (!isLost.get()) {
+            table.deliveries.add(delivery.heapBytes());
             queue.add(new Queued(delivery, pipeline.lastSubmittedNumber()));
             if (queuedBytes.getAndAdd(delivery.bytes()) == 0) {
                 pipeline.runOnLoop(this::deliver);
@@ -91,6 +104,7 @@ final class ChannelSubscriber {
                 return;
             }
             Delivery next = queue.remove().delivery;
+            table.deliveries.release(next.heapBytes());
             if (names(next.kind).contains(next.name)) {
                 listener.onMessage(
                         next.kind,

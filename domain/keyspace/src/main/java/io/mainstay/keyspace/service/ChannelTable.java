@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,6 +30,11 @@ final class ChannelTable {
 
     private static final long MAX_MATCH_STEPS = 5_000_000;
 
+    /// Bounds matching and fan-out for one namespace in one commit, during which the table is locked.
+    private static final long MAX_COMMIT_STEPS = 100_000_000;
+
+    private static final int STEPS_PER_DELIVERY = 4;
+
     /// Bound what counting receivers adds to a script's time on the event loop, and to its log entry.
     private static final int MAX_COUNTED_NAMES = 256;
 
@@ -39,7 +45,11 @@ final class ChannelTable {
     private final Map<Section, Map<Bytes, Set<ChannelSubscriber>>> sections = new LinkedHashMap<>();
     private final HeapShare heap;
 
-    ChannelTable(HeapShare heap) {
+    /// For the messages that are queued for the subscribers' event loops.
+    final HeapShare deliveries;
+
+    ChannelTable(HeapShare heap, HeapShare deliveries) {
+        this.deliveries = deliveries;
         this.heap = heap;
     }
 
@@ -106,7 +116,9 @@ final class ChannelTable {
         }
         for (var pattern : section(namespace, SubscriptionKind.PATTERN).entrySet()) {
             try {
-                if (GlobPattern.matches(
+                if (budget.isExhausted()) {
+                    pattern.getValue().forEach(onExhausted);
+                } else if (GlobPattern.matches(
                         pattern.getKey().array(), channel.array(), budget::charge)) {
                     matches.add(
                             new Match(
@@ -143,8 +155,12 @@ final class ChannelTable {
 
     private synchronized int count(
             String namespace, Bytes channel, boolean isSharded, Budget budget) {
+        return receiversIn(matches(namespace, channel, isSharded, budget, _ -> {}));
+    }
+
+    private static int receiversIn(List<Match> matches) {
         int count = 0;
-        for (Match match : matches(namespace, channel, isSharded, budget, _ -> {})) {
+        for (Match match : matches) {
             count += match.subscribers.size();
         }
         return count;
@@ -170,17 +186,15 @@ final class ChannelTable {
         if (effects.hasSkippedEntries()) {
             dropSubscribers(_ -> true, "this node has caught up from a snapshot");
         }
+        Map<String, Long> steps = new TreeMap<>();
         for (KeyspaceEvent event : effects.events()) {
-            if (event instanceof KeyspaceEvent.Message message) {
-                for (Match match :
-                        matches(
-                                message.namespace(),
-                                message.channel(),
-                                message.isSharded(),
-                                new Budget(MAX_MATCH_STEPS),
-                                ChannelTable::dropUnmatched)) {
-                    var delivery = new ChannelSubscriber.Delivery(match.kind, match.name, message);
-                    match.subscribers.forEach(subscriber -> subscriber.offer(delivery));
+            if (event instanceof KeyspaceEvent.Message message
+                    && steps.getOrDefault(message.namespace(), 0L) <= MAX_COMMIT_STEPS) {
+                long used = steps.merge(message.namespace(), deliver(message), Long::sum);
+                if (used > MAX_COMMIT_STEPS) {
+                    dropSubscribers(
+                            message.namespace()::equals,
+                            "delivering the messages that were published at once took too many steps");
                 }
             }
         }
@@ -189,6 +203,25 @@ final class ChannelTable {
                     effects.overflowedNamespaces()::contains,
                     "the messages that were published at once exceed their share of the heap");
         }
+    }
+
+    /// Queues a message for its subscribers, and returns the steps that this took.
+    private long deliver(KeyspaceEvent.Message message) {
+        Budget budget = new Budget(MAX_MATCH_STEPS);
+        List<Match> matches =
+                matches(
+                        message.namespace(),
+                        message.channel(),
+                        message.isSharded(),
+                        budget,
+                        ChannelTable::dropUnmatched);
+        int receivers = receiversIn(matches);
+        for (Match match : matches) {
+            var delivery =
+                    new ChannelSubscriber.Delivery(match.kind, match.name, message, receivers);
+            match.subscribers.forEach(subscriber -> subscriber.offer(delivery));
+        }
+        return budget.used() + (long) STEPS_PER_DELIVERY * receivers;
     }
 
     synchronized void dropSubscribers(Predicate<String> namespaces, String reason) {

@@ -145,7 +145,7 @@ final class DigestVerifier {
             switch (step.command()) {
                 case Checkpoint checkpoint -> {
                     if (group.timeMs() - step.timeMs() < MAX_CHECKPOINT_AGE_MS) {
-                        begin(new Round(checkpoint, step.offset()), step.state());
+                        begin(new Round(checkpoint, step.offset()), step);
                     }
                 }
                 case DigestReport report -> {
@@ -164,14 +164,15 @@ final class DigestVerifier {
         }
     }
 
-    private void begin(Round round, KeyspaceState state) {
+    private void begin(Round round, AppliedEffects.VerificationStep step) {
         rounds.put(round.checkpoint.id(), round);
         if (rounds.size() > MAX_ROUNDS) {
             rounds.pollFirstEntry();
         }
-        checkedSequence = state.sequence();
-        if (!round.checkpoint.isFull()) {
-            report(round, state.keyspace().digest());
+        checkedSequence = step.sequence();
+        KeyspaceState state = step.state();
+        if (state == null) {
+            report(round, step.digest());
         } else if (!isHashing) {
             isHashing = true;
             fullyCheckedSequence = state.sequence();

@@ -65,7 +65,9 @@ final class KeyspaceNode implements KeyspaceService {
         this.host = host;
         clock = host.platform().clock();
         blocked = new BlockedClients(clock);
-        channels = new ChannelTable(new HeapShare(host.heapBytes() / 16));
+        channels =
+                new ChannelTable(
+                        new HeapShare(host.heapBytes() / 16), new HeapShare(host.heapBytes() / 8));
         buffers = new HeapShare(host.heapBytes() / 8);
         barrier = new KeyspaceReadBarrier(this::servingReplica, clock);
         leaderSeenAt = clock.nanoTime();

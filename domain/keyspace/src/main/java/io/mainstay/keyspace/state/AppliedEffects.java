@@ -2,9 +2,12 @@ package io.mainstay.keyspace.state;
 
 import io.mainstay.keyspace.api.KeyspaceEvent;
 import io.mainstay.keyspace.api.Reply;
+import io.mainstay.keyspace.command.KeyspaceCommand.Checkpoint;
 import io.mainstay.keyspace.command.KeyspaceCommand.Verification;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.rules.ReplySize;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,14 +21,20 @@ import java.util.TreeSet;
 public final class AppliedEffects {
     private static final int BYTES_PER_STEP = 4;
     private static final int ITEM_BYTES = 64;
-    private static final int SMALL_REPLY_BYTES = 512;
+    private static final int SMALL_REPLY_BYTES = 1024;
     private static final Reply DROPPED =
             new Reply.Failure(
                     "UNKNOWN the command was applied, but its reply was dropped: the replies of concurrent writes fill their share of the heap");
 
-    /// @param state the state at the command
+    /// @param digest the running digest at the command
+    /// @param state the state at the command, only for a full checkpoint
     public record VerificationStep(
-            long offset, long timeMs, Verification command, KeyspaceState state) {}
+            long offset,
+            long timeMs,
+            Verification command,
+            long sequence,
+            long digest,
+            @Nullable KeyspaceState state) {}
 
     private final List<KeyspaceEvent> events = new ArrayList<>();
     private final Set<String> overflowedNamespaces = new TreeSet<>();
@@ -59,6 +68,23 @@ public final class AppliedEffects {
         }
     }
 
+    /// Keeps one state at most: a replica that catches up meets many checkpoints in one commit, and
+    /// their states may share nothing. It skips the earlier full checkpoints.
+    void add(long offset, long timeMs, Verification command, KeyspaceState state) {
+        boolean isFull = command instanceof Checkpoint checkpoint && checkpoint.isFull();
+        if (isFull) {
+            verifications.removeIf(step -> step.state != null && step.sequence != state.sequence());
+        }
+        verifications.add(
+                new VerificationStep(
+                        offset,
+                        timeMs,
+                        command,
+                        state.sequence(),
+                        state.keyspace().digest(),
+                        isFull ? state : null));
+    }
+
     private static long sizeOf(KeyspaceEvent event) {
         return switch (event) {
             case KeyspaceEvent.Message message ->
@@ -70,11 +96,15 @@ public final class AppliedEffects {
 
     /// Returns the outcome, or an error in place of a reply for which there is no room.
     ///
-    /// @param steps the command's cost, which bounds what it allocated; a reply may share stored values
+    /// A reply may share stored values. Those of the published view need no more heap. All others
+    /// were allocated since, possibly by an earlier command, so the steps of all commands bound them.
+    ///
+    /// @param steps the command's cost
     CommandOutcome retain(CommandOutcome outcome, long steps) {
         totalSteps += steps;
-        long bytes = Math.min(ReplySize.of(outcome.reply()), BYTES_PER_STEP * steps);
-        if (bytes > SMALL_REPLY_BYTES && replyBytes > maxBytes) {
+        long bytes = ReplySize.inHeap(outcome.reply());
+        if (bytes > SMALL_REPLY_BYTES
+                && Math.min(replyBytes, BYTES_PER_STEP * totalSteps) > maxBytes) {
             return new CommandOutcome(DROPPED, outcome.database(), null);
         }
         replyBytes += bytes;

@@ -100,10 +100,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             }
             case RemoveNamespace(String namespace) -> outcome = removeNamespace(namespace);
             case Verification verification ->
-                    effects.verifications()
-                            .add(
-                                    new AppliedEffects.VerificationStep(
-                                            offset, timeMs, verification, frozenState()));
+                    effects.add(offset, timeMs, verification, frozenState());
         }
         if (offset <= publishedOffset) {
             // A rebuild repeats entries whose effects and replies are delivered.

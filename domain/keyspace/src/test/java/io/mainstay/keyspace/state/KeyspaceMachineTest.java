@@ -8,6 +8,7 @@ import io.mainstay.keyspace.service.PlainCommands;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,5 +87,36 @@ class KeyspaceMachineTest {
         machine.apply(++offset, 1, new KeyspaceCommand.SetLimit(true, 32 << 20));
         assertThat(call("a", "EVAL", script, "0")).asString().contains("16 MiB");
         assertThat(call("a", "EVAL", "while true do end", "0")).asString().contains("12500000");
+    }
+
+    @Test
+    void poppedValuesOfOneCommitAreBounded() {
+        List<Object> popped = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            call("a", "EVAL", "redis.call('RPUSH', 'l', string.rep('v', 20000))", "0");
+            popped.add(call("a", "LPOP", "l"));
+        }
+        assertThat(popped).startsWith(LARGE, LARGE).last().asString().startsWith("-UNKNOWN");
+    }
+
+    @Test
+    void repliesOfSmallItemsCountWithTheirHeap() {
+        String script = "local t = {} for i = 1, 1000 do t[i] = {} end return t";
+        assertThat(call("a", "EVAL", script, "0")).isInstanceOf(List.class);
+        assertThat(call("a", "EVAL", script, "0")).asString().startsWith("-UNKNOWN");
+    }
+
+    @Test
+    void checkpointsOfOneCommitKeepOneState() {
+        for (int i = 0; i < 6; i++) {
+            call("a", "INCR", "n");
+            machine.apply(++offset, 1, new KeyspaceCommand.Checkpoint(i, i % 2 == 0, 1));
+        }
+        List<AppliedEffects.VerificationStep> steps = new ArrayList<>();
+        machine.observe(effects -> steps.addAll(effects.verifications()));
+        machine.publish(offset);
+        assertThat(steps)
+                .extracting(step -> step.state() != null)
+                .containsExactly(false, false, true, false);
     }
 }

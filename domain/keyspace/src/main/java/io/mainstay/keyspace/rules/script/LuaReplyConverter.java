@@ -121,22 +121,23 @@ record LuaReplyConverter(LuaState lua, boolean isResp3) {
                 && verbatim.get("string") instanceof String text) {
             return new Reply.Verbatim((copied(format) + "   ").substring(0, 3), copied(text));
         }
+        // The copies below drop spare capacity, which the budget does not count.
         List<Reply> items = new ArrayList<>();
         if (table.get("map") instanceof LuaTable map) {
             map.forEach(
                     lua.budget(),
                     (key, value) ->
                             Collections.addAll(items, toReply(key, depth), toReply(value, depth)));
-            return new Reply.MapOf(items);
+            return new Reply.MapOf(List.copyOf(items));
         }
         if (table.get("set") instanceof LuaTable set) {
             set.forEach(lua.budget(), (key, _) -> items.add(toReply(key, depth)));
-            return new Reply.SetOf(items);
+            return new Reply.SetOf(List.copyOf(items));
         }
         for (int i = 1; table.item(i) != null; i++) {
             items.add(toReply(table.item(i), depth));
         }
-        return new Reply.Array(items);
+        return new Reply.Array(List.copyOf(items));
     }
 
     private String copied(String text) {
