@@ -94,6 +94,33 @@ class RedisHeapTest {
         }
     }
 
+    @Test
+    void replayFitsTheHeapThatRanTheCommands(@TempDir Path home) throws IOException {
+        String write = "for i = %d, %d do redis.call('SET', i, string.rep('w', 1e6)) end";
+        String[] fill = {eval(write.formatted(1, 45)), eval(write.formatted(46, 60))};
+        try (NodeProcess node = start(home)) {
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                client.call(fill);
+                for (int i = 0; i < 150; i++) {
+                    client.call("INCR n");
+                }
+                client.call(fill);
+                for (int i = 0; i < 2; i++) {
+                    client.call(eval("return string.rep('x', 14e6)"));
+                    client.call(eval("redis.call('PUBLISH', 'c', string.rep('x', 14e6))"));
+                }
+                assertThat(client.call(eval(BALLAST.formatted(270) + write.formatted(1, 45))))
+                        .isEqualTo("$-1");
+            }
+
+            node.kill();
+            node.restart();
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                assertThat(client.call("GET n")).isEqualTo("150");
+            }
+        }
+    }
+
     private static NodeProcess start(Path home) {
         return NodeProcess.start(
                 JavaProcess.sameJava(), List.of("-XX:+ExitOnOutOfMemoryError"), home);

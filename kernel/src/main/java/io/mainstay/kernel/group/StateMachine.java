@@ -101,6 +101,12 @@ public interface StateMachine<C, R> {
     /// last published offset.
     void publish(long appliedOffset);
 
+    /// Whether [#publish] should follow the current batch even if more are committed, because the
+    /// old views or the pending effects may hold much memory.
+    default boolean isPublishDue() {
+        return false;
+    }
+
     /// Writes the whole state. The same state must give the same bytes on every replica.
     void snapshot(SnapshotSink sink);
 

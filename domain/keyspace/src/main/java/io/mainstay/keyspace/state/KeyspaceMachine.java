@@ -34,6 +34,10 @@ import java.util.function.Predicate;
 /// part of the log's format.
 public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, CommandOutcome> {
     private static final int SNAPSHOT_VERSION = 1;
+
+    /// Keeps a replay from holding the garbage of many large commands that first ran one by one.
+    private static final long STEPS_PER_PUBLISH = 1_000_000;
+
     private static final CommandOutcome OK = CommandOutcome.of(Reply.OK);
 
     private long sequence;
@@ -218,6 +222,11 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     private void commit(Execution execution) {
         keyspace = execution.keyspace();
         effects.add(execution);
+    }
+
+    @Override
+    public boolean isPublishDue() {
+        return effects.totalSteps() > STEPS_PER_PUBLISH;
     }
 
     @Override

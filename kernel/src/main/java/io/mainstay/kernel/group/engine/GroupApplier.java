@@ -336,7 +336,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
             log.onApplied(batch);
             batches++;
             bytes += batch.bytes;
-            if (bytes >= BYTES_PER_ROUND) {
+            if (bytes >= BYTES_PER_ROUND || machines.isPublishDue()) {
                 return BATCHES_PER_ROUND;
             }
             if (wasIncomplete && !largeCommandReader.isIncomplete()) {

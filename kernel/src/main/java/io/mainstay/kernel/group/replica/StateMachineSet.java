@@ -217,6 +217,16 @@ public final class StateMachineSet {
         return directories;
     }
 
+    /// See [StateMachine#isPublishDue].
+    public boolean isPublishDue() {
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            if (machine.isPublishDue()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public void publish(long appliedOffset) {
         byNumber.values().forEach(machine -> machine.publish(appliedOffset));
     }
