@@ -262,9 +262,9 @@ class UpgradeFromReleaseTest {
             for (NodeProcess node : cluster.nodes()) {
                 try (var wire = new RemotingWireClient(node.rocketMqAddress())) {
                     Conditions.await(
-                            "a route",
+                            "a send",
                             Workload.DEADLINE,
-                            () -> wire.call(105, "topic=orders").getCode() == 0);
+                            () -> wire.send("orders", "", "first").getCode() == 0);
                     long id = RemotingWireClient.idOf(wire.send("orders", "", "late"));
                     assertThat(wire.call(36, "group=g&delayLevel=-1&offset=" + id).getCode())
                             .isZero();

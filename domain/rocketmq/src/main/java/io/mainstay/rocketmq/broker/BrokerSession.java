@@ -86,7 +86,18 @@ public final class BrokerSession {
     public CompletableFuture<Optional<TopicView>> findTopic(byte operation, String name) {
         permissions.checkTopic(operation, name);
         String stored = RocketMqNames.storedTopic(name);
-        return lookUp(topics -> Optional.ofNullable(topics.topic(stored)));
+        return lookUp(
+                topics ->
+                        Optional.ofNullable(topics.topic(stored)).map(BrokerSession::checkHasIds));
+    }
+
+    /// A topic from 0.2.0 gets the serials for its message ids shortly after the upgrade is finalized.
+    private static TopicView checkHasIds(TopicView topic) {
+        if (topic.serials().size() < topic.partitions()) {
+            throw BrokerException.unavailable(
+                    "Topic '" + topic.name() + "' is being upgraded; try again");
+        }
+        return topic;
     }
 
     /// Returns a view of the topic that has this queue, if another node has just added it.
