@@ -94,7 +94,7 @@ public final class MqttBench implements Callable<Integer> {
         steps.put(
                 "the own topic at QoS 1",
                 i -> expect(clients[i].subscribe("device/" + i, 1), "SUBACK 01"));
-        long before = ProcessUsage.heapBytesAfterGc(java, node.process().pid());
+        long before = ProcessUsage.liveObjectBytes(java, node.process().pid());
         for (var step : steps.entrySet()) {
             long start = System.nanoTime();
             runAll(connections, step.getValue());
@@ -102,7 +102,7 @@ public final class MqttBench implements Callable<Integer> {
             System.out.printf(
                     "%s: %d bytes of heap per connection, %.1f s%n",
                     step.getKey(),
-                    (ProcessUsage.heapBytesAfterGc(java, node.process().pid()) - before)
+                    (ProcessUsage.liveObjectBytes(java, node.process().pid()) - before)
                             / connections,
                     seconds);
         }

@@ -130,6 +130,19 @@ public final class ProcessUsage {
         return total;
     }
 
+    /// Returns the bytes of all live objects. Unlike [#heapBytesAfterGc], it excludes new allocation buffers and the gaps that a collection leaves, which can add tens of megabytes.
+    public static long liveObjectBytes(String java, long pid)
+            throws IOException, InterruptedException {
+        return jcmd(java, pid, "GC.class_histogram")
+                .lines()
+                .filter(
+                        line ->
+                                line.matches(" *\\d+: .*")
+                                        && !line.contains("jdk.internal.vm.Filler"))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", 4)[2]))
+                .sum();
+    }
+
     private static String jcmd(String java, long pid, String command)
             throws IOException, InterruptedException {
         String tool = Path.of(java).resolveSibling("jcmd").toString();

@@ -37,13 +37,15 @@ class MqttClusterTest {
                     var shared = new NumberedFlow("shared", 2, 3, 300, ports);
                     var atLeast = new NumberedFlow("at-least", 1, 1, 300, ports)) {
                 List<NumberedFlow> flows = List.of(once, shared, atLeast);
+                NodeProcess victim = null;
                 for (int kill = 0; kill < Integer.getInteger("faults", 9); kill++) {
+                    if (victim != null) {
+                        victim.restart();
+                    }
                     flows.forEach(NumberedFlow::awaitProgress);
-                    NodeProcess victim =
-                            cluster.node(kill % 2 == 0 ? cluster.leader("1") : 1 + kill % 3);
+                    victim = cluster.node(kill % 2 == 0 ? cluster.leader("1") : 1 + kill % 3);
                     victim.kill();
                     flows.forEach(NumberedFlow::awaitProgress);
-                    victim.restart();
                 }
                 flows.forEach(flow -> System.out.println("Verified messages: " + flow.verify()));
             }
@@ -78,7 +80,6 @@ class MqttClusterTest {
                 expect(watcher, "PUBLISH state offline q0");
                 assertThat(moved.resume("device")).isEqualTo(MqttCases.PRESENT);
                 assertThat(expect(moved, "PUBLISH command open q2 dup")).isEqualTo(id);
-                cluster.node(leader).restart();
                 run("backup", backup, "--server", survivor.httpUrl());
             }
         }

@@ -21,7 +21,7 @@ import java.util.Map;
 public final class MqttSender {
     private static final int MAX_WINDOW = 128;
     private static final int MAX_STAGED_BYTES = 256 << 10;
-    private static final int MAX_HELD_FANOUT_BYTES = 256 << 10;
+    private static final int MAX_HELD_FANOUT_BYTES = 1 << 20;
 
     /// The lower half of the packet ids is derived from queue sequences, so that a redelivery has its original id. The upper half is for staged deliveries.
     private static final int HALF_OF_IDS = 32_767;
@@ -82,7 +82,7 @@ public final class MqttSender {
     void addFromFanout(PendingDelivery delivery) {
         boolean mustWait = !session.canSend() || !replays.isEmpty() || heldFanoutBytes > 0;
         if (mustWait
-                ? heldFanoutBytes >= MAX_HELD_FANOUT_BYTES
+                ? heldFanoutBytes + delivery.weight > MAX_HELD_FANOUT_BYTES
                 : !session.transport.canBuffer(delivery.weight)) {
             session.service.droppedSlow.increment();
         } else if (mustWait) {

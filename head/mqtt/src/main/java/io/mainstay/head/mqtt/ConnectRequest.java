@@ -66,7 +66,8 @@ record ConnectRequest(
         require(
                 isVersion5 || header.hasUserName() || !header.hasPassword(),
                 "A password requires a user name");
-        String clientId = payload.clientIdentifier();
+        // Shared with the replicated session, if this node hosts it.
+        String clientId = payload.clientIdentifier().intern();
         if (!MqttSession.isValidClientId(clientId)
                 || (clientId.isEmpty() && !isVersion5 && !header.isCleanSession())) {
             throw new MqttProtocolException(

@@ -16,7 +16,6 @@ import io.mainstay.messaging.mqtt.MqttSession;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
-import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
@@ -63,7 +62,6 @@ final class MqttConnection extends MessagingSocket {
     @Override
     protected void addCodecs(ChannelPipeline pipeline) {
         decoder.addTo(pipeline);
-        pipeline.addLast(MqttEncoder.INSTANCE);
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.mainstay.head.mqtt;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.handler.codec.mqtt.MqttIdentifierRejectedException;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
@@ -135,7 +137,14 @@ final class MqttFrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private final class ResultChecker extends ChannelInboundHandlerAdapter {
+    /// Also calls the encoder, which saves each connection a pipeline entry.
+    private final class ResultChecker extends ChannelDuplexHandler {
+        @Override
+        public void write(ChannelHandlerContext context, Object packet, ChannelPromise promise)
+                throws Exception {
+            MqttEncoder.INSTANCE.write(context, packet, promise);
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object decoded) {
             isDecoded = true;

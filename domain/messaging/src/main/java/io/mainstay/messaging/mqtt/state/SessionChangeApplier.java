@@ -80,7 +80,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
     }
 
     private ChangeResult connect(long connection, SessionChange.Connect connect) {
-        VhostKey key = new VhostKey(connect.vhost(), connect.clientId());
+        VhostKey key = new VhostKey(connect.vhost(), connect.clientId().intern());
         StoredSession old = state.sessions.get(key);
         if (old != null && !old.user.equals(connect.user()) && !connect.mayTakeOver()) {
             return ChangeResult.of(Status.DENIED);
@@ -155,7 +155,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
         long sequence = ++state.lastId;
         state.outbox.add(new MqttOutbox.Entry(sequence, session.key.vhost(), message));
         if (isExactlyOnce) {
-            state.update(session, () -> session.incoming.put(incoming.packetId(), sequence));
+            state.update(session, () -> session.addIncoming(incoming.packetId(), sequence));
         }
         return sequence;
     }

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
-/// The state of one client id.
+/// The state of one client id. Its collections are created on first use, since many stay empty.
 final class StoredSession {
     static final int OFFLINE = -1;
     static final int PACKET_ID_BYTES = 80;
@@ -33,13 +34,13 @@ final class StoredSession {
     long disconnectedMs;
 
     /// The outbox sequences of the client's QoS 2 messages that await a PUBREL, by packet id.
-    final TreeMap<Integer, Long> incoming = new TreeMap<>();
+    Map<Integer, Long> incoming = Map.of();
 
-    private final TreeMap<String, StoredSubscription> subscriptions = new TreeMap<>();
+    private Map<String, StoredSubscription> subscriptions = Map.of();
     private int subscriptionBytes;
 
     /// In the order of sending. The connection's send window keeps it short.
-    private final ArrayList<StagedDelivery> staged = new ArrayList<>();
+    private List<StagedDelivery> staged = List.of();
 
     private int stagedBytes;
 
@@ -62,6 +63,13 @@ final class StoredSession {
                 + (will == null ? 0 : will.message().weight());
     }
 
+    void addIncoming(int packetId, long sequence) {
+        if (incoming.isEmpty()) {
+            incoming = new TreeMap<>();
+        }
+        incoming.put(packetId, sequence);
+    }
+
     int stagedBytes() {
         return stagedBytes;
     }
@@ -75,13 +83,16 @@ final class StoredSession {
     }
 
     void put(StoredSubscription subscription) {
+        if (subscriptions.isEmpty()) {
+            subscriptions = new TreeMap<>();
+        }
         if (subscriptions.put(subscription.filter(), subscription) == null) {
             subscriptionBytes += bytesOf(subscription.filter());
         }
     }
 
     boolean remove(String filter) {
-        boolean existed = subscriptions.remove(filter) != null;
+        boolean existed = !subscriptions.isEmpty() && subscriptions.remove(filter) != null;
         subscriptionBytes -= existed ? bytesOf(filter) : 0;
         return existed;
     }
@@ -91,7 +102,9 @@ final class StoredSession {
     }
 
     void setRetainedAfter(String filter, @Nullable String topic) {
-        subscriptions.computeIfPresent(filter, (_, old) -> old.with(old.id(), topic));
+        if (subscriptions.get(filter) instanceof StoredSubscription old) {
+            put(old.with(old.id(), topic));
+        }
     }
 
     List<StagedDelivery> staged() {
@@ -99,6 +112,9 @@ final class StoredSession {
     }
 
     void stage(StagedDelivery delivery) {
+        if (staged.isEmpty()) {
+            staged = new ArrayList<>(2);
+        }
         staged.add(delivery);
         stagedBytes += delivery.weight();
     }
@@ -139,7 +155,7 @@ final class StoredSession {
         MqttFields.readList(in, MqttFields::readSubscription).forEach(session::put);
         MqttFields.readList(in, MqttFields::readDelivery).forEach(session::stage);
         for (int left = in.count(1); left > 0; left--) {
-            session.incoming.put((int) in.number(), in.number());
+            session.addIncoming((int) in.number(), in.number());
         }
         return session;
     }
