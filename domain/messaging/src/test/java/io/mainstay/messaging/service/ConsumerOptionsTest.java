@@ -150,6 +150,8 @@ class ConsumerOptionsTest {
         assertThat(active.drain(1)).containsExactly(0);
         assertThat(other.drain(9)).isEmpty();
         active.cancel();
+        assertThat(other.drain(9)).isEmpty();
+        active.settle(0, Settlement.ACK);
         assertThat(other.drain(9)).containsExactly(1);
     }
 

@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.RoutedMessage;
@@ -53,6 +54,9 @@ final class LeaderDelayedExchange {
     /// The delay before a failed publish or proposal is retried.
     static final long RETRY_BACKOFF_MS = 100;
 
+    private static final long FULL_QUEUE_BACKOFF_MS = 500;
+    private static final long WARNING_INTERVAL_MS = 60_000;
+
     private final DelayedExchangeContext context;
     private final DelayedExchangeManager manager;
     private final QueueSession session;
@@ -74,6 +78,7 @@ final class LeaderDelayedExchange {
     private long[] routedKeys = new long[64];
     private int routedKeyCount;
     private long nextDueMs = Long.MAX_VALUE;
+    private long nextWarningMs;
 
     private record ReadRequest(DelayedMessage message, long[] chunks) {}
 
@@ -272,7 +277,7 @@ final class LeaderDelayedExchange {
                         after.persistent(),
                         0),
                 List.copyOf(targets),
-                (sequence, outcome) -> onPublished(message, outcome),
+                (sequence, outcome) -> onPublished(message, targets, outcome),
                 0);
     }
 
@@ -308,21 +313,50 @@ final class LeaderDelayedExchange {
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 
-    private void onPublished(DelayedMessage message, PublishOutcome outcome) {
+    private void onPublished(
+            DelayedMessage message, Set<QueueView> targets, PublishOutcome outcome) {
         if (closed) {
             return;
         }
         if (outcome == PublishOutcome.FAILED) {
-            context.runAt(
-                    context.nowMs() + RETRY_BACKOFF_MS,
-                    () -> {
-                        removeInFlight(message.address());
-                        manager.markDirty(this);
-                    });
+            retryAfter(RETRY_BACKOFF_MS, message);
+        } else if (outcome == PublishOutcome.REJECTED && waitsForSpace(message, targets)) {
+            reportFull(targets.iterator().next());
+            retryAfter(FULL_QUEUE_BACKOFF_MS, message);
         } else {
             // Do not retry if a full queue rejected the message: the other queues have stored it.
             markRouted(message);
         }
+    }
+
+    /// Returns whether this is a scheduled message that no queue has, and that its queue can ever hold.
+    private boolean waitsForSpace(DelayedMessage message, Set<QueueView> targets) {
+        QueueSettings limits = targets.iterator().next().settings();
+        return view.name().equals(ScheduledDelivery.EXCHANGE)
+                && targets.size() == 1
+                && limits.overflow() == QueueSettings.Overflow.REJECT_PUBLISH
+                && limits.maxLength() != 0
+                && (limits.maxBytes() < 0 || message.bodyBytes() <= limits.maxBytes());
+    }
+
+    private void reportFull(QueueView queue) {
+        if (context.nowMs() >= nextWarningMs) {
+            nextWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
+            LOG.warn(
+                    "Scheduled messages are waiting for space in queue '{}' in vhost '{}', and may delay those of other queues",
+                    queue.name(),
+                    queue.vhost());
+        }
+    }
+
+    /// The message stays in flight meanwhile, which limits the rate of retries.
+    private void retryAfter(long backoffMs, DelayedMessage message) {
+        context.runAt(
+                context.nowMs() + backoffMs,
+                () -> {
+                    removeInFlight(message.address());
+                    manager.markDirty(this);
+                });
     }
 
     private void markRouted(DelayedMessage message) {

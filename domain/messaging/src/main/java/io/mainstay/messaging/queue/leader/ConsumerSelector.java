@@ -34,6 +34,9 @@ final class ConsumerSelector {
     /// The most recent single active consumer.
     private @Nullable QueueConsumerState singleActive;
 
+    /// A cancelled claimant that still has unacked messages, which no later message may overtake.
+    private @Nullable QueueConsumerState leaving;
+
     void add(QueueConsumerState consumer) {
         add(consumer, lastOrder + 1);
     }
@@ -60,6 +63,9 @@ final class ConsumerSelector {
     boolean remove(QueueConsumerState consumer) {
         if (singleActive == consumer) {
             singleActive = null;
+            if (consumer.spec.options().singleActive() && consumer.unackedCount > 0) {
+                leaving = consumer;
+            }
         }
         if (!all.remove(consumer)) {
             return false;
@@ -93,11 +99,31 @@ final class ConsumerSelector {
         }
     }
 
+    /// Returns whether only [#singleActive()] may receive messages.
+    private boolean hasOneActive(boolean byQueueSetting) {
+        if (leaving != null && leaving.unackedCount == 0) {
+            leaving = null;
+        }
+        return byQueueSetting || !claimants.isEmpty() || leaving != null;
+    }
+
+    private @Nullable QueueConsumerState first() {
+        return all.isEmpty() ? null : (claimants.isEmpty() ? all : claimants).first();
+    }
+
+    /// Returns whether another consumer is, or is about to be, the single active one.
+    boolean isOutranked(QueueConsumerState consumer, boolean singleActive) {
+        return (singleActive || !claimants.isEmpty()) && first() != consumer;
+    }
+
     /// Returns the single active consumer: the earliest one of the highest priority. Returns `null`
     /// while its predecessor still has unacked messages.
     private @Nullable QueueConsumerState singleActive() {
-        QueueConsumerState first =
-                all.isEmpty() ? null : (claimants.isEmpty() ? all : claimants).first();
+        if (leaving != null) {
+            leaving.markBlocked();
+            return null;
+        }
+        QueueConsumerState first = first();
         if (singleActive != first && singleActive != null && singleActive.unackedCount > 0) {
             singleActive.markBlocked();
             return null;
@@ -109,7 +135,7 @@ final class ConsumerSelector {
     /// Reserves capacity for a delivery on the next consumer that has some. Returns `null` if none
     /// has.
     @Nullable QueueConsumerState acquireNext(int bytes, boolean singleActive) {
-        if (singleActive || !claimants.isEmpty()) {
+        if (hasOneActive(singleActive)) {
             QueueConsumerState active = singleActive();
             return active != null && active.tryAcquire(bytes) ? active : null;
         }
@@ -127,7 +153,7 @@ final class ConsumerSelector {
     /// Returns whether any consumer would accept a message, without reserving capacity. Parked
     /// consumers trigger an iteration when they regain capacity.
     boolean hasCapacity(boolean singleActive) {
-        if (singleActive || !claimants.isEmpty()) {
+        if (hasOneActive(singleActive)) {
             QueueConsumerState active = singleActive();
             return active != null && active.hasCapacity();
         }
@@ -142,7 +168,7 @@ final class ConsumerSelector {
 
     /// Returns the consumers that may have capacity, in serving order.
     List<QueueConsumerState> eligible(boolean singleActive) {
-        if (singleActive || !claimants.isEmpty()) {
+        if (hasOneActive(singleActive)) {
             QueueConsumerState active = singleActive();
             return active == null ? List.of() : List.of(active);
         }
@@ -150,7 +176,7 @@ final class ConsumerSelector {
     }
 
     boolean isStandby(QueueConsumerState consumer, boolean singleActive) {
-        return (singleActive || !claimants.isEmpty()) && singleActive() != consumer;
+        return hasOneActive(singleActive) && singleActive() != consumer;
     }
 
     /// Makes an [eligible][#eligible] consumer the most recently served one.

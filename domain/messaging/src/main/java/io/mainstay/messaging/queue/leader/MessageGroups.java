@@ -11,10 +11,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Assigns a queue's message groups to consumers. Apply thread only.
 ///
-/// A group never changes its consumer while it has unacked messages. Without them, it is released when it is closed, when its consumer has left, or to stay within [#MAX_IDLE_GROUPS]. Nothing is logged: a new leader reads the groups from the unacked messages that clients report.
+/// A group never changes its consumer while it has unacked messages. Without them, it is released when it is closed, when its consumer has left or stands by, or to stay within [#MAX_IDLE_GROUPS]. Nothing is logged: a new leader reads the groups from the unacked messages that clients report.
 final class MessageGroups {
     static final long NO_GROUP = 0;
 
@@ -25,6 +26,7 @@ final class MessageGroups {
             ConsumerOptions.GROUP_HEADER.getBytes(StandardCharsets.UTF_8);
 
     private final Runnable rescan;
+    private final Predicate<QueueConsumerState> isInactive;
     private final Map<Long, Group> byKey = new HashMap<>();
     private final Map<Long, Group> byUnacked = new HashMap<>();
 
@@ -50,7 +52,9 @@ final class MessageGroups {
     }
 
     /// @param rescan runs when messages that consumers have skipped become available to them
-    MessageGroups(Runnable rescan) {
+    /// @param isInactive whether a consumer has left or stands by
+    MessageGroups(Runnable rescan, Predicate<QueueConsumerState> isInactive) {
+        this.isInactive = isInactive;
         this.rescan = rescan;
     }
 
@@ -110,7 +114,7 @@ final class MessageGroups {
         if (group == null || --group.unacked > 0) {
             return;
         }
-        if (group.closed || !group.owner.subscribed) {
+        if (group.closed || isInactive.test(group.owner)) {
             release(group);
         } else if (idle.add(group) && idle.size() > MAX_IDLE_GROUPS) {
             release(idle.getFirst());
@@ -125,8 +129,8 @@ final class MessageGroups {
         }
     }
 
-    void onConsumerRemoved(QueueConsumerState consumer) {
-        idle.stream().filter(group -> group.owner == consumer).toList().forEach(this::release);
+    void onConsumersChanged() {
+        idle.stream().filter(group -> isInactive.test(group.owner)).toList().forEach(this::release);
     }
 
     /// Called for an unacked message that a consumer brings from an earlier leader or session.

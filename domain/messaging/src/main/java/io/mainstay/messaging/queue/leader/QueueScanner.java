@@ -27,7 +27,7 @@ final class QueueScanner {
     private static final int TURN_BUDGET = 128;
     private static final long WARNING_INTERVAL_MS = 60_000;
 
-    final MessageGroups groups = new MessageGroups(this::rewindAll);
+    final MessageGroups groups = new MessageGroups(this::rewindAll, this::isInactive);
 
     private final LeaderQueue queue;
     private final ConsumerSelector consumers;
@@ -91,6 +91,12 @@ final class QueueScanner {
 
     void onConsumerAdded(QueueConsumerState consumer) {
         count(consumer, 1);
+        groups.onConsumersChanged();
+    }
+
+    private boolean isInactive(QueueConsumerState consumer) {
+        return !consumer.subscribed
+                || consumers.isOutranked(consumer, queue.view.settings().singleActiveConsumer());
     }
 
     void onConsumerRemoved(QueueConsumerState consumer) {
@@ -98,7 +104,7 @@ final class QueueScanner {
         draining.remove(consumer);
         if (browsers.remove(consumer) == null) {
             count(consumer, -1);
-            groups.onConsumerRemoved(consumer);
+            groups.onConsumersChanged();
         }
         hasSeenGroup &= groupedCount > 0;
         if (hasScanned && !isActive() && browsers.isEmpty()) {
