@@ -41,6 +41,8 @@ public class MoveMessages {
         factory.setUserName(System.getenv(side + "_USER"));
         factory.setPassword(System.getenv(side + "_PASSWORD"));
         factory.setClientID(clientId);
+        // An interruption then leaves at most one message in both brokers.
+        factory.setSendAcksAsync(false);
         var connection = (ActiveMQConnection) factory.createConnection();
         connection.start();
         return connection;

@@ -183,6 +183,7 @@ final class AccessProbes {
         return Stream.of(
                         basic(),
                         new Amqp10Probes(node).all(),
+                        new OpenWireProbes(node).all(),
                         new RemotingProbes(node).all(),
                         new RocketMqGrpcProbes(node).all(),
                         new NacosProbes(node).all(),

@@ -2,6 +2,8 @@ package io.mainstay.it.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.testkit.Conditions;
+
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.DeliveryMode;
@@ -18,6 +20,7 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// The extensions of ActiveMQ's client, which behave alike on ActiveMQ and on Mainstay.
 abstract class ActiveMqClientCases extends JmsCases {
@@ -179,6 +182,38 @@ abstract class ActiveMqClientCases extends JmsCases {
         expect(active, "a", "b", "c");
         active.close();
         expect(standby, "d");
+    }
+
+    @Test
+    void standbyContinuesInOrderBehindABacklog() throws Exception {
+        Session session = session("prefetchPolicy.all=2", Session.AUTO_ACKNOWLEDGE);
+        Queue queue = session.createQueue(name + "?consumer.exclusive=true");
+        send(session, queue, "a", "b", "c", "d", "e");
+        MessageConsumer active = session.createConsumer(queue);
+        MessageConsumer standby = session.createConsumer(queue);
+        expect(active, "a");
+        active.close();
+        expect(standby, "b", "c", "d", "e");
+    }
+
+    @Test
+    void lazySubscriberContinuesAfterItsListenerThrows() throws Exception {
+        Session lazy = session("prefetchPolicy.all=8", Session.DUPS_OK_ACKNOWLEDGE);
+        checkThrowingListener(lazy.createConsumer(lazy.createTopic(name)));
+    }
+
+    /// The client skips message 1 in its next ack.
+    void checkThrowingListener(MessageConsumer subscriber) throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        subscriber.setMessageListener(
+                _ -> {
+                    if (calls.getAndIncrement() == 1) {
+                        throw new IllegalStateException("expected by the test");
+                    }
+                });
+        Session sender = session();
+        send(sender, sender.createTopic(name), numbers(20));
+        Conditions.await("all messages", DEADLINE, () -> calls.get() == 20);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mainstay.it.jms;
 
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 
 import java.io.IOException;
@@ -11,7 +12,8 @@ final class EmbeddedActiveMq implements AutoCloseable {
     private final BrokerService broker = new BrokerService();
     private final String url;
 
-    EmbeddedActiveMq(Path directory) throws Exception {
+    EmbeddedActiveMq(Path directory, BrokerPlugin... plugins) throws Exception {
+        broker.setPlugins(plugins);
         broker.setDataDirectoryFile(directory.toFile());
         broker.setPersistent(false);
         broker.setUseJmx(false);

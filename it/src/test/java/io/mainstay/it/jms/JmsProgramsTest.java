@@ -16,6 +16,9 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerPluginSupport;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.command.MessageAck;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs Spring's starter, an old client and the program of "From ActiveMQ" in their own JVMs.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -99,6 +103,18 @@ class JmsProgramsTest extends JmsTestBase {
                         "=> javax.jms.InvalidDestinationException");
     }
 
+    /// Loses one ack, as if the program had died after storing that message.
+    private static final class AckDropper extends BrokerPluginSupport {
+        private final AtomicInteger acks = new AtomicInteger();
+
+        @Override
+        public void acknowledge(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
+            if (!ack.isIndividualAck() || acks.incrementAndGet() != 100) {
+                super.acknowledge(exchange, ack);
+            }
+        }
+    }
+
     @Test
     void guideMovesAQueueAndADurableSubscription() throws Exception {
         String program =
@@ -108,7 +124,7 @@ class JmsProgramsTest extends JmsTestBase {
         Topic topic = target.createTopic(name);
         MessageConsumer bystander = target.createConsumer(topic);
         Message original = target.createTextMessage("first");
-        try (var activeMq = new EmbeddedActiveMq(directory)) {
+        try (var activeMq = new EmbeddedActiveMq(directory, new AckDropper())) {
             try (Connection old =
                     connect(new ActiveMQConnectionFactory(activeMq.url()), "shop.1")) {
                 Session source = session(old, Session.SESSION_TRANSACTED);
@@ -120,6 +136,8 @@ class JmsProgramsTest extends JmsTestBase {
             }
             assertThat(run(OLD_CLIENT, program, activeMq.url(), url(), "queue", name))
                     .contains("Moved 201 messages");
+            assertThat(run(OLD_CLIENT, program, activeMq.url(), url(), "queue", name))
+                    .contains("Moved 1 messages");
             assertThat(
                             run(
                                     CURRENT_CLIENT,
@@ -141,6 +159,8 @@ class JmsProgramsTest extends JmsTestBase {
         assertThat(moved.getJMSMessageID()).isEqualTo(original.getJMSMessageID());
         assertThat(moved.getJMSExpiration()).isEqualTo(original.getJMSExpiration());
         expect(consumer, numbers(200));
+        send(target, queue, "no duplicate");
+        expect(consumer, "no duplicate");
         send(target, topic, "b", "d");
         expect(bystander, "b");
         MessageConsumer subscriber =

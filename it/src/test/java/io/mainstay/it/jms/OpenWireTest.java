@@ -179,7 +179,80 @@ class OpenWireTest extends ActiveMqClientCases {
     }
 
     @Test
-    void fullQueueRejectsASendAndAWholeTransaction() throws Exception {
+    void oversizedMessageFreesTheProducerWindow() throws Exception {
+        Session session =
+                session("useAsyncSend=true&producerWindowSize=20000", Session.AUTO_ACKNOWLEDGE);
+        Queue queue = session.createQueue(name);
+        send(session, queue, "a".repeat(MESSAGE_MAX_BYTES), "next");
+        expect(session.createConsumer(queue), "next");
+    }
+
+    @Test
+    void durableSubscriptionKeepsTheMessageThatALazyAckSkips() throws Exception {
+        Session lazy =
+                session(
+                        connect(factory("prefetchPolicy.all=8"), name),
+                        Session.DUPS_OK_ACKNOWLEDGE);
+        Topic topic = lazy.createTopic(name);
+        try (MessageConsumer subscriber = lazy.createDurableSubscriber(topic, name)) {
+            checkThrowingListener(subscriber);
+        }
+        expect(lazy.createDurableSubscriber(topic, name), "0", "1");
+    }
+
+    @Test
+    void exclusiveConsumerTakesOverMessageGroups() throws Exception {
+        Session session = session("sendAcksAsync=false", Session.CLIENT_ACKNOWLEDGE);
+        Queue queue = session.createQueue(name);
+        MessageConsumer first = session.createConsumer(queue);
+        sendInGroups(session, queue, "idle", "busy");
+        expect(first, "idle").acknowledge();
+        Message unacked = expect(first, "busy");
+        MessageConsumer exclusive =
+                session().createConsumer(session.createQueue(name + "?consumer.exclusive=true"));
+        sendInGroups(session, queue, "busy", "idle");
+        expect(exclusive, "idle");
+        unacked.acknowledge();
+        expect(exclusive, "busy");
+    }
+
+    private static void sendInGroups(Session session, Queue queue, String... groups)
+            throws JMSException {
+        for (String group : groups) {
+            Message message = session.createTextMessage(group);
+            message.setStringProperty("JMSXGroupID", group);
+            session.createProducer(queue).send(message);
+        }
+    }
+
+    @Test
+    void scheduledMessageWaitsForSpaceInItsQueue() throws Exception {
+        declareQueueForOneMessage();
+        Session session = session();
+        Queue full = session.createQueue(name);
+        Queue other = session.createQueue(name + ".other");
+        send(session, full, "first");
+        Message scheduled = session.createTextMessage("scheduled");
+        scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
+        session.createProducer(full).send(scheduled);
+        session.createProducer(other).send(scheduled);
+        expect(session.createConsumer(other), "scheduled");
+        expect(session.createConsumer(full), "first", "scheduled");
+    }
+
+    @Test
+    void repeatsCannotShareADeduplicationId() throws Exception {
+        Session session = session();
+        Message repeated = session.createMessage();
+        repeated.setLongProperty("AMQ_SCHEDULED_PERIOD", 1);
+        repeated.setIntProperty("AMQ_SCHEDULED_REPEAT", 1);
+        repeated.setStringProperty("x-deduplication-publisher", name);
+        repeated.setLongProperty("x-deduplication-sequence", 1);
+        assertThatThrownBy(() -> session.createProducer(session.createQueue(name)).send(repeated))
+                .hasMessageContaining("AMQ_SCHEDULED_REPEAT");
+    }
+
+    private void declareQueueForOneMessage() throws Exception {
         try (var connection = amqp()) {
             connection
                     .createChannel()
@@ -190,6 +263,11 @@ class OpenWireTest extends ActiveMqClientCases {
                             false,
                             Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
         }
+    }
+
+    @Test
+    void fullQueueRejectsASendAndAWholeTransaction() throws Exception {
+        declareQueueForOneMessage();
         Session session = session();
         assertThatThrownBy(() -> send(session, session.createQueue(name), numbers(3)))
                 .isInstanceOf(ResourceAllocationException.class);
@@ -271,6 +349,23 @@ class OpenWireTest extends ActiveMqClientCases {
             assertThat(client.call(transaction(2, TransactionInfo.COMMIT_ONE_PHASE))).isNull();
         }
         expect(session().createConsumer(new ActiveMQQueue(name)), "2:1");
+    }
+
+    /// Client 5.11 awaits an individual ack of a transaction, and so resends it on every new socket.
+    @Test
+    void resentAckRollsBackItsTransactionWithoutADisconnect() throws Exception {
+        try (var client = reconnect(null)) {
+            ConsumerInfo consumer = consumer(name);
+            TransactionInfo begin = transaction(1, TransactionInfo.BEGIN);
+            client.write(RawOpenWireClient.encode(consumer, begin));
+            var ack = new MessageAck(message(1, 1), MessageAck.INDIVIDUAL_ACK_TYPE, 1);
+            ack.setConsumerId(consumer.getConsumerId());
+            ack.setTransactionId(begin.getTransactionId());
+            assertThat(client.call(ack)).isNull();
+            assertThat(client.call(transaction(1, TransactionInfo.COMMIT_ONE_PHASE)))
+                    .isInstanceOf(TransactionRolledBackException.class)
+                    .hasMessageContaining("Unmatched");
+        }
     }
 
     @Test

@@ -87,6 +87,15 @@ final class DispatchedMessages {
     /// Returns the messages that an ack names. They are fewer than its count if some are no longer
     /// here, and none if the range might include a message that the application has not received.
     List<Entry> match(MessageAck ack) {
+        return match(ack, ack.count());
+    }
+
+    /// Returns the whole range of an ack, including messages that the client has not counted.
+    List<Entry> span(MessageAck ack) {
+        return match(ack, Integer.MAX_VALUE);
+    }
+
+    private List<Entry> match(MessageAck ack, int maxCount) {
         if (ack.count() <= 1 || ack.type() == AckType.INDIVIDUAL) {
             Entry only = find(ack.last());
             return only == null ? List.of() : List.of(only);
@@ -101,7 +110,7 @@ final class DispatchedMessages {
         }
         List<Entry> range = new ArrayList<>();
         for (Iterator<Entry> entries = inOrder().iterator();
-                entries.hasNext() && range.size() < ack.count(); ) {
+                entries.hasNext() && range.size() < maxCount; ) {
             Entry entry = entries.next();
             if (first == null || !range.isEmpty() || entry.tag == first.tag) {
                 range.add(entry);

@@ -79,8 +79,7 @@ final class OpenWireCommandRouter {
         try {
             switch (request.command()) {
                 case Send send -> sends.send(request, send);
-                case RejectedSend(long transaction, String reason) ->
-                        transactions.reject(request, transaction, OpenWireRules.invalid(reason));
+                case RejectedSend send -> sends.reject(request, send);
                 case MessageAck ack -> consumers.acknowledge(request, ack);
                 case ConsumerInfo info -> consumers.add(request, info);
                 case Commit(long id) ->

@@ -101,7 +101,12 @@ final class OpenWireConsumeHandler {
             }
             context.responder().succeed(request);
         } catch (ClientException failure) {
-            transactions.reject(request, ack.transaction(), failure);
+            // A disconnect would make the client resend an ack that can never match.
+            if (transactions.setRollbackOnly(ack.transaction(), failure)) {
+                context.responder().succeed(request);
+            } else {
+                context.responder().reject(request, failure);
+            }
         }
     }
 

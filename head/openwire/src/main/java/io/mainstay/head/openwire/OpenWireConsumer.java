@@ -295,9 +295,15 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         take(ack).forEach(entry -> source().settle(entry.tag(), false, settlementOf(ack, entry)));
     }
 
+    /// In `DUPS_OK` mode, a subscriber's ack spans a message on which its listener threw, but does
+    /// not count it. A durable subscription keeps that range unacked.
     private List<DispatchedMessages.Entry> take(MessageAck ack) {
-        List<DispatchedMessages.Entry> matched = messages.match(ack);
-        if (matched.isEmpty()
+        boolean mayBeLazy = info.destination().isTopic() && ack.type() == AckType.STANDARD;
+        List<DispatchedMessages.Entry> matched =
+                mayBeLazy && info.subscription() == null ? messages.span(ack) : messages.match(ack);
+        if (matched.isEmpty() && mayBeLazy && !messages.span(ack).isEmpty()) {
+            messages.markReceivedUpTo(ack.last().dispatchNumber());
+        } else if (matched.isEmpty()
                 && ack.count() > 1
                 && (ack.type() == AckType.POISON || messages.isCurrent(ack.last()))) {
             // The client has dropped messages that cannot be identified. Closing requeues them.

@@ -3,6 +3,7 @@ package io.mainstay.head.openwire;
 import io.mainstay.head.openwire.wire.OpenWireId;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ProducerInfo;
+import io.mainstay.head.openwire.wire.OpenWireRequest.RejectedSend;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -189,10 +190,19 @@ final class OpenWireSendHandler {
         } else {
             transactions.reject(request, send.transaction(), failure);
         }
-        OpenWireId producer = send.message().id().key().producer();
+        releaseWindow(request, send.message().id().key().producer(), send.message().windowBytes());
+    }
+
+    void reject(OpenWireRequest request, RejectedSend send) {
+        transactions.reject(request, send.transaction(), OpenWireRules.invalid(send.reason()));
+        if (send.producer() != null) {
+            releaseWindow(request, send.producer(), send.windowBytes());
+        }
+    }
+
+    private void releaseWindow(OpenWireRequest request, OpenWireId producer, int bytes) {
         if (!request.needsResponse() && producersWithWindow.contains(producer)) {
-            context.socket()
-                    .write(responder.frame().producerAck(producer, send.message().windowBytes()));
+            context.socket().write(responder.frame().producerAck(producer, bytes));
         }
     }
 }

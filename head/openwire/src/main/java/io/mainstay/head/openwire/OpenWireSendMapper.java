@@ -65,6 +65,11 @@ final class OpenWireSendMapper {
         periodMs = takeNumber("AMQ_SCHEDULED_PERIOD", 0, MAX_DELAY_MS);
         repeats = (int) takeNumber("AMQ_SCHEDULED_REPEAT", 0, MAX_REPEATS);
         delayMs = delay > 0 ? delay : periodMs;
+        if (repeats() > 0 && properties.containsKey(PublishId.PUBLISHER_HEADER)) {
+            // The repeats would be dropped as duplicates.
+            throw OpenWireRules.unsupported(
+                    "AMQ_SCHEDULED_REPEAT with " + PublishId.PUBLISHER_HEADER);
+        }
     }
 
     private static ClientException invalid(RuntimeException malformed) {

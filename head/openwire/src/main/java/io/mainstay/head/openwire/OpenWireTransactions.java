@@ -72,13 +72,18 @@ final class OpenWireTransactions {
 
     /// Reports the failure of a command that may be part of a transaction.
     void reject(OpenWireRequest request, long id, ClientException failure) {
+        if (!setRollbackOnly(id, failure) || request.needsResponse()) {
+            context.responder().reject(request, failure);
+        }
+    }
+
+    /// Returns whether the transaction is open. Its commit then reports the failure.
+    boolean setRollbackOnly(long id, ClientException failure) {
         OpenTransaction transaction = open.get(id);
         if (transaction != null && transaction.rollbackReason == null) {
             transaction.rollbackReason = String.valueOf(failure.getMessage());
         }
-        if (transaction == null || request.needsResponse()) {
-            context.responder().reject(request, failure);
-        }
+        return transaction != null;
     }
 
     /// Later commands do not wait for the commit, so that the sessions of a connection commit together.

@@ -70,7 +70,7 @@ public final class OpenWireFrameDecoder extends ByteToMessageDecoder {
         }
 
         bytesToSkip = size - needed;
-        var parser = new OpenWireRequestParser(in.skipBytes(Integer.BYTES).readSlice(needed));
+        var parser = new OpenWireRequestParser(in.skipBytes(Integer.BYTES).readSlice(needed), size);
         OpenWireRequest request =
                 oversized
                         ? parser.parseOversized(

@@ -30,7 +30,7 @@ public record OpenWireMessage(
         int redeliveries,
         @Nullable String userId) {
 
-    private static final int BASE_WINDOW_BYTES = 1024;
+    static final int BASE_WINDOW_BYTES = 1024;
 
     public static OpenWireMessage empty(JmsDestination destination, OpenWireMessageId id) {
         return new OpenWireMessage(

@@ -66,7 +66,11 @@ public record OpenWireRequest(int id, boolean needsResponse, Command command) {
     public record Send(long transaction, OpenWireMessage message) implements Command {}
 
     /// A message that was not decoded, because of its type or size.
-    public record RejectedSend(long transaction, String reason) implements Command {}
+    ///
+    /// @param windowBytes at least its [OpenWireMessage#windowBytes]
+    public record RejectedSend(
+            @Nullable OpenWireId producer, int windowBytes, long transaction, String reason)
+            implements Command {}
 
     public record MessageAck(
             long transaction,

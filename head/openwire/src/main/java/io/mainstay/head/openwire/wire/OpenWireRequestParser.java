@@ -48,8 +48,12 @@ final class OpenWireRequestParser {
 
     private final ByteBuf in;
     private final OpenWireFieldReader fields;
+    private final int maxWindowBytes;
 
-    OpenWireRequestParser(ByteBuf frame) {
+    /// @param frameBytes the declared size, of which `frame` may hold only the beginning
+    OpenWireRequestParser(ByteBuf frame, long frameBytes) {
+        this.maxWindowBytes =
+                Math.clamp(frameBytes + OpenWireMessage.BASE_WINDOW_BYTES, 0, Integer.MAX_VALUE);
         this.in = frame;
         this.fields = new OpenWireFieldReader(frame);
     }
@@ -236,9 +240,12 @@ final class OpenWireRequestParser {
     }
 
     private Command rejectedSend(String reason) {
-        fields.skipNumberedId(OpenWireTypes.PRODUCER_ID);
+        OpenWireId producer =
+                fields.hasObject(OpenWireTypes.PRODUCER_ID)
+                        ? fields.idFields(OpenWireTypes.PRODUCER_ID)
+                        : null;
         fields.skipDestination();
-        return new RejectedSend(fields.transaction(), reason);
+        return new RejectedSend(producer, maxWindowBytes, fields.transaction(), reason);
     }
 
     private Command send(BodyType bodyType) {
@@ -260,7 +267,11 @@ final class OpenWireRequestParser {
         byte[] content = fields.bytes();
         byte[] properties = fields.bytes();
         if (fields.objectType() != 0) {
-            return new RejectedSend(transaction, "A message with a dataStructure is not supported");
+            return new RejectedSend(
+                    id.key().producer(),
+                    maxWindowBytes,
+                    transaction,
+                    "A message with a dataStructure is not supported");
         }
         fields.skipNumberedId(OpenWireTypes.CONSUMER_ID); // targetConsumerId
         boolean compressed = in.readBoolean();
