@@ -35,6 +35,7 @@ import org.apache.rocketmq.common.compression.CompressionType;
 import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.LanguageCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -130,6 +131,18 @@ class RemotingProtocolTest {
                     .isZero();
         }
         assertThat(wire.poll("resent", 1)).map(StockClients::body).containsExactly("changed");
+    }
+
+    @Test
+    void halfMessageOfAGoClientKeepsItsQueue() throws Exception {
+        var request =
+                wire.request(
+                        310,
+                        sendFields("selected", "TRAN_MSG:true,UNIQ_KEY:h") + "&e=3",
+                        new byte[1]);
+        request.setLanguage(LanguageCode.GO);
+        wire.write(request);
+        assertThat(wire.nextResponse().getExtFields()).containsEntry("queueId", "3");
     }
 
     @Test

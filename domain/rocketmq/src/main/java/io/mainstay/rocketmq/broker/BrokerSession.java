@@ -194,7 +194,10 @@ public final class BrokerSession {
     }
 
     /// Stores all of the messages or none. A single one may be delayed or transactional.
-    public CompletableFuture<SendReceipt> send(TopicView topic, int queue, List<Message> messages) {
+    ///
+    /// @param isSelected whether the application may have chosen the queue of a half message, which then keeps it
+    public CompletableFuture<SendReceipt> send(
+            TopicView topic, int queue, boolean isSelected, List<Message> messages) {
         MessageReader.checkQueue(topic, queue);
         if (messages.isEmpty()) {
             throw BrokerException.invalidMessage("The batch has no messages");
@@ -217,7 +220,7 @@ public final class BrokerSession {
                         : broker.writer()
                                 .hold(
                                         topic,
-                                        hold.half()
+                                        hold.half() && !isSelected
                                                 ? HoldPolicy.queueOfHalf(
                                                         messages.getFirst(), topic.partitions())
                                                 : queue,

@@ -105,6 +105,8 @@ final class SendHandler {
         RemotingCommand request = call.request();
         BrokerSession session = call.session();
         int queue = request.integer(names.queue());
+        // Unlike Java's, Go's transactional producer applies the application's queue selector.
+        boolean isSelected = queue >= 0 && request.language().equals("GO");
         CompletableFuture<CompletableFuture<SendReceipt>> started =
                 session.topicForSend(
                                 request.text(names.topic()),
@@ -119,6 +121,7 @@ final class SendHandler {
                                                                 request.opaque(),
                                                                 topic.partitions())
                                                         : queue,
+                                                isSelected,
                                                 messages));
         call.connection().pauseUntil(started);
         return started.thenCompose(write -> write);
@@ -145,7 +148,10 @@ final class SendHandler {
                                         ? session.deadLetter(group, messages.getFirst())
                                         : session.groupTopic(RocketMqNames.RETRY_PREFIX, group)
                                                 .thenCompose(
-                                                        topic -> session.send(topic, 0, messages)));
+                                                        topic ->
+                                                                session.send(
+                                                                        topic, 0, false,
+                                                                        messages)));
     }
 
     private static RemotingCommand responseOf(

@@ -60,7 +60,11 @@ final class ProducerCalls {
                                 streams.forEach(caller.id(), stream -> stream.onPublished(name));
                             }
                             return caller.session()
-                                    .send(topic, queueOf(topic, messages.getFirst()), messages);
+                                    .send(
+                                            topic,
+                                            queueOf(topic, messages.getFirst()),
+                                            false,
+                                            messages);
                         })
                 .thenApplyAsync(
                         receipt -> {
