@@ -18,11 +18,16 @@ record GrpcGroupAdmin(Admin kafka) implements AutoCloseable {
     }
 
     void configure(String group, boolean isOrdered, int retries) throws Exception {
+        set(
+                group,
+                new ConfigEntry("rocketmq.ordered", "" + isOrdered),
+                new ConfigEntry("rocketmq.retry.max", "" + retries),
+                new ConfigEntry("rocketmq.retry.delays.ms", "50"));
+    }
+
+    void set(String group, ConfigEntry... entries) throws Exception {
         var changes =
-                Stream.of(
-                                new ConfigEntry("rocketmq.ordered", "" + isOrdered),
-                                new ConfigEntry("rocketmq.retry.max", "" + retries),
-                                new ConfigEntry("rocketmq.retry.delays.ms", "50"))
+                Stream.of(entries)
                         .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                         .toList();
         kafka.incrementalAlterConfigs(

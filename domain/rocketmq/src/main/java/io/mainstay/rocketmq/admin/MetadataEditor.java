@@ -10,6 +10,7 @@ import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.broker.BrokerSession;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
+import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.api.TopicChange;
@@ -84,11 +85,11 @@ public record MetadataEditor(AdminSession admin) {
                             });
         }
         Map<String, @Nullable String> defaults = new TreeMap<>();
-        admin.user()
-                .groupConfig(group)
-                .toChanges()
-                .keySet()
-                .forEach(key -> defaults.put(key, null));
+        for (GroupSetting setting : GroupSetting.values()) {
+            if (!setting.isKafkaSetting()) {
+                defaults.put(setting.key(), null);
+            }
+        }
         configure(group, defaults);
     }
 

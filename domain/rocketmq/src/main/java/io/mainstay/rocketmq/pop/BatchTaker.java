@@ -205,7 +205,7 @@ final class BatchTaker {
         }
         List<Long> offsets = messages.stream().map(message -> message.handle().offset()).toList();
         if (push != null) {
-            consumers.leases.add(subscription.topic(), queue, receipt, offsets, push);
+            consumers.leases.add(group, subscription.topic(), queue, receipt, offsets, push);
         }
         if (!waiter.result().complete(messages)) {
             var _ = consumers.settle(queue, receipt, Settlement.RELEASE, 0, offsets);

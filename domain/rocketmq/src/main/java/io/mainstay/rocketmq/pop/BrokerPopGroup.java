@@ -9,6 +9,7 @@ import io.mainstay.rocketmq.api.PullResult;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.api.StoredMessage;
 import io.mainstay.rocketmq.broker.BrokerSession;
+import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicView;
 
@@ -22,6 +23,13 @@ record BrokerPopGroup(BrokerSession session, String name) implements PopGroup {
     @Override
     public GroupConfig config() {
         return session.groupConfig(name);
+    }
+
+    @Override
+    public long pushTimeoutMs() {
+        return session.namespace()
+                .groupSettings()
+                .number(name, GroupSetting.ROCKETMQ_PUSH_TIMEOUT_MS);
     }
 
     @Override

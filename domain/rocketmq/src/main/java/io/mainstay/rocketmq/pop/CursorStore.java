@@ -58,8 +58,9 @@ record CursorStore(
     CompletableFuture<CursorView> view(GroupQueue queue, int topic, List<Long> otherFilters) {
         ClockReading reading = clusterClock.read();
         var replica = service.serving(queue.raftGroup());
+        // The reading's local time follows the slowest clock, however wrong that is.
         long timeMs =
-                reading.reachedMs(replica == null ? reading.localMs() : replica.group().timeMs());
+                reading.reachedMs(replica == null ? clock.wallMs() : replica.group().timeMs());
         CompletableFuture<CursorView> view = new CompletableFuture<>();
         service.read(
                 queue.raftGroup(),

@@ -3,14 +3,20 @@ package io.mainstay.rocketmq.pop;
 import io.mainstay.rocketmq.pop.state.CursorKey;
 import io.mainstay.rocketmq.pop.state.PopCommand.Settlement;
 import io.mainstay.rocketmq.pop.state.PopReply;
+import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.TopicView;
 
-import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 
@@ -19,14 +25,14 @@ final class LeaseRenewer {
     static final long LEASE_MS = 30_000;
     private static final long RENEW_MS = 8_000;
 
-    /// Longer than a FIFO consumer's 16 retries in place, and the bound for a listener that hangs.
-    private static final long MAX_LIFETIME_MS = Duration.ofHours(6).toMillis();
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewer.class);
 
     private record LeaseId(CursorKey cursor, long receipt) {}
 
     private record AttemptId(int topic, String group, String id) {}
 
     private record Lease(
+            PopGroup group,
             GroupQueue queue,
             long receipt,
             Set<Long> offsets,
@@ -39,6 +45,8 @@ final class LeaseRenewer {
     }
 
     private final CursorStore store;
+    private final Map<AttemptId, CompletableFuture<List<PoppedMessage>>> waiting =
+            new ConcurrentHashMap<>();
 
     // Guarded by this.
     private final Map<LeaseId, Lease> leases = new LinkedHashMap<>();
@@ -52,6 +60,7 @@ final class LeaseRenewer {
 
     /// @param topic the subscribed topic
     synchronized void add(
+            PopGroup group,
             TopicView topic,
             GroupQueue queue,
             long receipt,
@@ -60,6 +69,7 @@ final class LeaseRenewer {
         var attempt = new AttemptId(topic.number(), queue.group(), push.attemptId());
         var lease =
                 new Lease(
+                        group,
                         queue,
                         receipt,
                         new ConcurrentSkipListSet<>(offsets),
@@ -80,27 +90,54 @@ final class LeaseRenewer {
         }
     }
 
-    /// Releases the messages of an earlier request with this attempt id, whose response was lost.
-    void onAttempt(TopicView topic, String group, String attemptId) {
+    /// Ends an earlier request with this attempt id, which the client has abandoned, and releases its messages.
+    void onAttempt(
+            TopicView topic,
+            String group,
+            String attemptId,
+            CompletableFuture<List<PoppedMessage>> result) {
+        var attempt = new AttemptId(topic.number(), group, attemptId);
+        var earlier = waiting.put(attempt, result);
+        var _ = result.whenComplete((_, _) -> waiting.remove(attempt, result));
+        if (earlier != null) {
+            earlier.complete(List.of());
+        }
         Lease lost;
         synchronized (this) {
-            lost = byAttempt.get(new AttemptId(topic.number(), group, attemptId));
+            lost = byAttempt.get(attempt);
         }
         if (lost != null) {
             remove(lost);
-            settle(lost, Settlement.RELEASE);
+            settle(lost, Settlement.RELEASE, 0);
         }
     }
 
     void tick() {
+        Set<CursorKey> logged = new HashSet<>();
         for (Lease lease : due()) {
-            if (lease.isConnected().getAsBoolean()
-                    && store.nowMs() - lease.takenMs() < MAX_LIFETIME_MS) {
-                settle(lease, Settlement.HIDE);
+            if (!lease.isConnected().getAsBoolean()) {
+                remove(lease);
+            } else if (store.nowMs() - lease.takenMs() < lease.group().pushTimeoutMs()) {
+                settle(lease, Settlement.HIDE, LEASE_MS);
             } else {
                 remove(lease);
+                settle(lease, Settlement.HIDE, 0);
+                if (logged.add(lease.queue().key())) {
+                    logTimeout(lease);
+                }
             }
         }
+    }
+
+    private static void logTimeout(Lease lease) {
+        LOG.warn(
+                "Redelivering messages of queue {} of topic '{}' in namespace '{}': a push consumer of group '{}' did not ack them within {} ({} ms)",
+                lease.queue().index(),
+                lease.queue().topic().name(),
+                lease.queue().topic().namespace(),
+                lease.group().name(),
+                GroupSetting.ROCKETMQ_PUSH_TIMEOUT_MS.key(),
+                lease.group().pushTimeoutMs());
     }
 
     private synchronized List<Lease> due() {
@@ -114,13 +151,13 @@ final class LeaseRenewer {
                 .toList();
     }
 
-    private void settle(Lease lease, Settlement settlement) {
+    private void settle(Lease lease, Settlement settlement, long invisibleMs) {
         var _ =
                 store.settle(
                                 lease.queue(),
                                 lease.receipt(),
                                 settlement,
-                                LEASE_MS,
+                                invisibleMs,
                                 List.copyOf(lease.offsets()))
                         .thenAccept(
                                 status -> {

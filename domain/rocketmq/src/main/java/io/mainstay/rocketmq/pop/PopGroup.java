@@ -18,6 +18,9 @@ interface PopGroup {
 
     GroupConfig config();
 
+    /// Returns how long a push consumer may keep a message.
+    long pushTimeoutMs();
+
     /// Returns the group's retry topic, if this node knows one.
     @Nullable TopicView retryTopic();
 

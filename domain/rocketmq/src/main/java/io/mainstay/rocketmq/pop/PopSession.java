@@ -47,14 +47,14 @@ public final class PopSession {
                             "Group '%s' has %s=false"
                                     .formatted(group.name(), GroupSetting.ROCKETMQ_CONSUME.key())));
         }
-        if (request.push() instanceof ReceiveRequest.Push push) {
-            consumers.leases.onAttempt(topic, group.name(), push.attemptId());
-        }
         var waiter =
                 new SubscriptionPoller.Waiter(
                         request,
                         consumers.store.nowMs() + request.waitMs(),
                         new CompletableFuture<>());
+        if (request.push() instanceof ReceiveRequest.Push push && !push.attemptId().isEmpty()) {
+            consumers.leases.onAttempt(topic, group.name(), push.attemptId(), waiter.result());
+        }
         consumers.enqueue(group, topic, waiter, executor);
         return waiter.result();
     }

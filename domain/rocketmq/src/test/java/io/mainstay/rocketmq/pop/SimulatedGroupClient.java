@@ -58,6 +58,11 @@ record SimulatedGroupClient(SimHost host, SimulatedGroup group, BooleanSupplier 
     }
 
     @Override
+    public long pushTimeoutMs() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public TopicView retryTopic() {
         return group.retries;
     }

@@ -78,6 +78,13 @@ public enum GroupSetting {
             "false",
             List.of("false", "true"),
             "Whether RocketMQ's gRPC consumers receive messages in order."),
+    /// The default outlasts a FIFO consumer's 16 retries in place.
+    ROCKETMQ_PUSH_TIMEOUT_MS(
+            "rocketmq.push.timeout.ms",
+            "21600000",
+            1_000,
+            86_400_000,
+            "Time after which a message is redelivered if a connected gRPC push consumer has not acked it."),
     ROCKETMQ_MAX_RETRIES(
             "rocketmq.retry.max",
             "16",
