@@ -139,7 +139,9 @@ final class GroupOffsetService implements GroupOffsetStore {
     @Override
     public CompletableFuture<String> commit(String group, List<Commit> commits) {
         return call(group, COMMIT, new CommitRequest(offsets.namespace(), group, commits))
-                .exceptionally(_ -> ConsumerGroupAdmin.UNAVAILABLE);
+                .exceptionally(
+                        _ ->
+                                "The group coordinator is loading, unreachable or low on disk space; try again");
     }
 
     @Override

@@ -194,6 +194,8 @@ public final class TopicsDomain implements Domain {
                         context.platform().clock(),
                         clusterClock);
         held.start();
+        new HeldHealthChecks(topicStore, data.partitions())
+                .register(context.services().get(HealthChecks.class));
         context.services().register(HeldRecords.class, held);
         context.services()
                 .register(
