@@ -20,6 +20,8 @@ import java.util.List;
 class RedisHeapTest {
     private static final String FILL =
             "for i = 1, 4 do redis.call('APPEND', 'big', string.rep('v', 1e6)) end";
+    private static final String WRITE =
+            "for i = %d, %d do redis.call('SET', i, string.rep('w', 1e6)) end";
     private static final String BALLAST =
             "local t = {} for i = 1, %d do t[i] = string.rep('x', 1e5) end ";
 
@@ -96,8 +98,7 @@ class RedisHeapTest {
 
     @Test
     void replayFitsTheHeapThatRanTheCommands(@TempDir Path home) throws IOException {
-        String write = "for i = %d, %d do redis.call('SET', i, string.rep('w', 1e6)) end";
-        String[] fill = {eval(write.formatted(1, 45)), eval(write.formatted(46, 60))};
+        String[] fill = {eval(WRITE.formatted(1, 45)), eval(WRITE.formatted(46, 60))};
         try (NodeProcess node = start(home)) {
             try (var client = new RawRedisSocket(node.redisPort())) {
                 client.call(fill);
@@ -109,7 +110,7 @@ class RedisHeapTest {
                     client.call(eval("return string.rep('x', 14e6)"));
                     client.call(eval("redis.call('PUBLISH', 'c', string.rep('x', 14e6))"));
                 }
-                assertThat(client.call(eval(BALLAST.formatted(270) + write.formatted(1, 45))))
+                assertThat(client.call(eval(BALLAST.formatted(270) + WRITE.formatted(1, 45))))
                         .isEqualTo("$-1");
             }
 
@@ -117,6 +118,30 @@ class RedisHeapTest {
             node.restart();
             try (var client = new RawRedisSocket(node.redisPort())) {
                 assertThat(client.call("GET n")).isEqualTo("150");
+            }
+        }
+    }
+
+    @Test
+    void largestScriptsOfOneBatchFitTheHeap(@TempDir Path home) throws IOException {
+        String first = eval(BALLAST.formatted(270) + WRITE.formatted(1, 45));
+        String rest = eval(WRITE.formatted(46, 60));
+        String reply = eval("return string.rep('x', 14e6)");
+        String publish = eval("redis.call('PUBLISH', 'c', string.rep('x', 14e6))");
+        try (NodeProcess node = start(home)) {
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                client.call(first, rest);
+                String replies =
+                        client.call(
+                                "INCR n", "INCR n", first, rest, reply, reply, publish, publish,
+                                first, first, "INCR n");
+                assertThat(replies.replace("x", "")).endsWith("$-1 | $-1 | :3");
+            }
+
+            node.kill();
+            node.restart();
+            try (var client = new RawRedisSocket(node.redisPort())) {
+                assertThat(client.call("GET n")).isEqualTo("3");
             }
         }
     }

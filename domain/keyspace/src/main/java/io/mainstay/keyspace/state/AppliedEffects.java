@@ -48,8 +48,19 @@ public final class AppliedEffects {
     private long totalSteps;
     boolean hasSkippedEntries;
 
+    /// The steps of all commands whose replies are pending.
+    long replySteps;
+
     AppliedEffects(long maxBytes) {
         this.maxBytes = maxBytes;
+    }
+
+    /// Returns empty effects that still count these replies, which are sent only after the batch.
+    AppliedEffects successorInBatch() {
+        AppliedEffects next = new AppliedEffects(maxBytes);
+        next.replyBytes = replyBytes;
+        next.replySteps = replySteps;
+        return next;
     }
 
     void add(Execution execution) {
@@ -102,9 +113,10 @@ public final class AppliedEffects {
     /// @param steps the command's cost
     CommandOutcome retain(CommandOutcome outcome, long steps) {
         totalSteps += steps;
+        replySteps += steps;
         long bytes = ReplySize.inHeap(outcome.reply());
         if (bytes > SMALL_REPLY_BYTES
-                && Math.min(replyBytes, BYTES_PER_STEP * totalSteps) > maxBytes) {
+                && Math.min(replyBytes, BYTES_PER_STEP * replySteps) > maxBytes) {
             return new CommandOutcome(DROPPED, outcome.database(), null);
         }
         replyBytes += bytes;

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, CommandOutcome> {
     private static final int SNAPSHOT_VERSION = 1;
 
-    /// Keeps a replay from holding the garbage of many large commands that first ran one by one.
+    /// Bounds the replaced values and the messages that earlier commands leave in the heap.
     private static final long STEPS_PER_PUBLISH = 1_000_000;
 
     private static final CommandOutcome OK = CommandOutcome.of(Reply.OK);
@@ -48,6 +48,9 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     private final long maxEffectBytes;
     private AppliedEffects effects;
     private long publishedOffset = -1;
+
+    /// The last entry during which a view was published. That view may include some of its commands.
+    private long partlyPublishedOffset = -1;
 
     /// Whether no command has followed the last restore.
     private boolean isJustRestored;
@@ -85,6 +88,9 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     public Applied<CommandOutcome> apply(long offset, long timeMs, KeyspaceCommand command) {
         isJustRestored = false;
         if (!(command instanceof Verification)) {
+            if (effects.totalSteps() > STEPS_PER_PUBLISH) {
+                publishWithin(offset);
+            }
             sequence++;
             nowMs = timeMs;
         }
@@ -111,7 +117,18 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
             effects = new AppliedEffects(maxEffectBytes);
             return Applied.of(OK);
         }
+        if (offset == partlyPublishedOffset && sequence <= view.sequence()) {
+            // A rebuild repeats a command whose effects are delivered, but not its reply.
+            effects = effects.successorInBatch();
+        }
         return Applied.of(outcome);
+    }
+
+    /// Publishes between two commands of a batch, which may hold any number of large scripts. The
+    /// batch is committed, and each command is atomic by itself, so readers may see this state.
+    private void publishWithin(long offset) {
+        partlyPublishedOffset = offset;
+        publish(offset - 1, effects.successorInBatch());
     }
 
     private void initialize(Initialize command) {
@@ -226,15 +243,22 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public boolean isPublishDue() {
-        return effects.totalSteps() > STEPS_PER_PUBLISH;
+        return effects.replySteps > STEPS_PER_PUBLISH;
     }
 
     @Override
     public void publish(long appliedOffset) {
+        // The view must not go back during a rebuild.
+        if (appliedOffset >= partlyPublishedOffset) {
+            publish(appliedOffset, new AppliedEffects(maxEffectBytes));
+        }
+    }
+
+    private void publish(long appliedOffset, AppliedEffects next) {
         AppliedEffects published = effects;
         published.hasSkippedEntries = isJustRestored && appliedOffset > publishedOffset;
         isJustRestored = false;
-        effects = new AppliedEffects(maxEffectBytes);
+        effects = next;
         publishedOffset = appliedOffset;
         view = frozenState();
         observer.accept(published);

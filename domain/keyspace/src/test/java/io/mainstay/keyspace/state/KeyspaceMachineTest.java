@@ -8,6 +8,8 @@ import io.mainstay.keyspace.service.PlainCommands;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +19,17 @@ import java.util.Set;
 class KeyspaceMachineTest {
     private static final long QUOTA_BYTES = 10_000;
     private static final String LARGE = "v".repeat(20_000);
+    private static final String SLOW_SCRIPT =
+            "for i = 1, 2e6 do end redis.call('PUBLISH', 'c', 'm') return string.rep('v', 20000)";
 
     private final KeyspaceMachine machine = new KeyspaceMachine(30_000);
     private long offset;
 
     private Object call(String namespace, String... words) {
+        return callAt(++offset, namespace, words);
+    }
+
+    private Object callAt(long entryOffset, String namespace, String... words) {
         var command =
                 new KeyspaceCommand.Execute(
                         namespace,
@@ -32,7 +40,7 @@ class KeyspaceMachineTest {
                         false,
                         List.of(),
                         List.of(KeyspaceCommand.Invocation.of(PlainCommands.arguments(words))));
-        return PlainCommands.valueOf(machine.apply(++offset, 1, command).reply().reply());
+        return PlainCommands.valueOf(machine.apply(entryOffset, 1, command).reply().reply());
     }
 
     @Test
@@ -104,6 +112,43 @@ class KeyspaceMachineTest {
         String script = "local t = {} for i = 1, 1000 do t[i] = {} end return t";
         assertThat(call("a", "EVAL", script, "0")).isInstanceOf(List.class);
         assertThat(call("a", "EVAL", script, "0")).asString().startsWith("-UNKNOWN");
+    }
+
+    @Test
+    void slowScriptsOfOneEntryArePublishedSinglyAndShareTheReplyLimit() {
+        assertThat(callAt(1, "a", "EVAL", SLOW_SCRIPT, "0")).isEqualTo(LARGE);
+        assertThat(callAt(1, "a", "EVAL", SLOW_SCRIPT, "0")).isEqualTo(LARGE);
+        assertThat(callAt(1, "a", "EVAL", SLOW_SCRIPT, "0")).asString().startsWith("-UNKNOWN");
+        callAt(1, "a", "INCR", "n");
+        assertThat(machine.view().sequence()).isEqualTo(3);
+        assertThat(machine.isPublishDue()).isTrue();
+    }
+
+    @Test
+    void rebuildWithinAnEntryKeepsTheViewAndRepeatsNoMessage() {
+        var snapshot = new ByteArrayOutputStream();
+        machine.snapshot(
+                bytes -> {
+                    while (bytes.hasRemaining()) {
+                        snapshot.write(bytes.get());
+                    }
+                });
+        List<Object> events = new ArrayList<>();
+        machine.observe(effects -> events.addAll(effects.events()));
+        for (long entry : List.of(1L, 2L, 2L)) {
+            callAt(entry, "a", "EVAL", SLOW_SCRIPT, "0");
+        }
+
+        machine.restore(machine.snapshotVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
+        machine.publish(0);
+        callAt(1, "a", "EVAL", SLOW_SCRIPT, "0");
+        machine.publish(1);
+        assertThat(machine.view().sequence()).isEqualTo(2);
+        assertThat(callAt(2, "a", "EVAL", SLOW_SCRIPT, "0")).isEqualTo(LARGE);
+        callAt(2, "a", "EVAL", SLOW_SCRIPT, "0");
+        machine.publish(2);
+        assertThat(machine.view().sequence()).isEqualTo(3);
+        assertThat(events).hasSize(3);
     }
 
     @Test
