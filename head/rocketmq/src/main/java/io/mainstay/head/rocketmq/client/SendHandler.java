@@ -138,9 +138,9 @@ final class SendHandler {
         String group = request.text(names.topic()).substring(RocketMqNames.RETRY_PREFIX.length());
         int maxRetries =
                 request.integer(names.maxRetries(), session.groupConfig(group).maxRetries());
-        // An orderly consumer before version 5 does not count its last attempt.
-        boolean isExhausted =
-                messages.getFirst().retries() + (request.isBeforeVersion5() ? 1L : 0L) > maxRetries;
+        // Older orderly consumers do not count their last attempt.
+        boolean mayNotCount = request.isBeforeVersion5() || ConsumerState.of(call, group).isOrderly;
+        boolean isExhausted = messages.getFirst().retries() + (mayNotCount ? 1L : 0L) > maxRetries;
         return session.authorize(group)
                 .thenCompose(
                         _ ->
