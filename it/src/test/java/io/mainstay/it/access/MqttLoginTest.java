@@ -133,6 +133,50 @@ class MqttLoginTest {
     }
 
     @Test
+    void deliveryInFlightIsNotRepeatedAfterARevocation() throws Exception {
+        createDevice("cam");
+        try (var root = as(ROOT);
+                var cam = as("cam");
+                var again = as("cam")) {
+            root.connect("", true);
+            cam.resume("cam");
+            cam.subscribe("cam/secret", 2);
+            root.publish("cam/secret", "m", 2, false);
+            assertThat(cam.next()).isEqualTo("PUBLISH cam/secret m q2");
+            cam.disconnect();
+            permitTopics("cam", "^cam.public");
+            assertThat(List.of(again.resume("cam"), again.next()))
+                    .containsExactly("CONNACK 0100", "PUBREL 00");
+        }
+    }
+
+    @Test
+    void sessionWithoutQueuePermissionsKeepsItsQos0Subscriptions() throws Exception {
+        node.createUser("bell", "SERVICE");
+        node.permit("bell");
+        try (var bell = as("bell");
+                var again = as("bell")) {
+            bell.resume("bell");
+            assertThat(
+                            List.of(
+                                    bell.subscribe("bell/0", 0),
+                                    bell.subscribe("bell/1", 1),
+                                    bell.subscribe("$share/g/bell", 1)))
+                    .containsExactly("SUBACK 00", "SUBACK 01", "SUBACK 01");
+            bell.disconnect();
+            node.asRoot(
+                    "rabbitmq",
+                    "PUT",
+                    "/api/permissions/%2F/bell",
+                    "{'configure':'^$','write':'^amq.topic$','read':'^amq.topic$'}");
+            assertThat(List.of(again.resume("bell"), again.subscribe("bell/0", 1)))
+                    .containsExactly("CONNACK 0100", "SUBACK 87");
+            again.publish("bell/0", "m", 0, false);
+            assertThat(again.next()).isEqualTo("PUBLISH bell/0 m q0");
+        }
+    }
+
+    @Test
     void virtualHostsAndTheirSuccessorsShareNothing() throws Exception {
         node.createTeamUser("shop", "SERVICE", "team-a");
         try (var root = as(ROOT)) {

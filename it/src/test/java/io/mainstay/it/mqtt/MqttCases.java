@@ -289,6 +289,16 @@ abstract class MqttCases {
     }
 
     @Test
+    void version31HasNoSessionPresentFlag() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            var client = socket(4);
+            client.sendHex("1010 00064d5149736470 03000000 00023331");
+            expect(client, NEW);
+            client.disconnect();
+        }
+    }
+
+    @Test
     void pahoWorks() throws Exception {
         exchangeWithPaho("tcp://127.0.0.1:" + port(), new MqttConnectOptions());
     }

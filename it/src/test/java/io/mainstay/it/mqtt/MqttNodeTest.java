@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 
 /// Runs [MqttCases] against a node in another process, and the cases that Mosquitto lacks or answers differently.
 class MqttNodeTest extends MqttCases {
@@ -177,11 +178,58 @@ class MqttNodeTest extends MqttCases {
     }
 
     @Test
-    void messagesCrossToAmqpAndBack() throws Exception {
+    void largeDeliveryWaitsUntilOtherSessionsMakeRoom() throws Exception {
+        String large = "x".repeat(600_000);
+        var publisher = connected(5);
+        var holders = List.of(subscribed(5, "room/1", 2), subscribed(5, "room/1", 2));
+        publisher.publish("room/1", large, 2, false);
+        for (var holder : holders) {
+            assertThat(holder.read().type()).isEqualTo(RawMqttClient.PUBLISH);
+        }
+        var waiting = subscribed(5, "room/2", 2);
+        var small = subscribed(5, "room/3", 2);
+        publisher.publish("room/2", large, 2, false);
+        publisher.publish("room/3", "m", 2, false);
+        expect(small, "PUBLISH room/3 m q2");
+        waiting.sendHex("c000");
+        expect(waiting, "PINGRESP 00");
+        holders.getFirst().disconnect();
+        expect(waiting, "PUBLISH room/2 " + large + " q2");
+    }
+
+    private static ConnectionFactory amqpFactory() {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
-        try (var amqp = factory.newConnection()) {
+        return factory;
+    }
+
+    @Test
+    void defaultExchangeCannotForgeATopic() throws Exception {
+        var client = socket(5);
+        client.connect("gate", true);
+        client.subscribe("gate/open", 1);
+        var queue =
+                Pattern.compile("mqtt-subscription-gate-[0-9a-z]+")
+                        .matcher(get("/api/v1/messaging/queues"));
+        assertThat(queue.find()).isTrue();
+        try (var amqp = amqpFactory().newConnection()) {
+            var channel = amqp.createChannel();
+            channel.basicPublish(
+                    "",
+                    "gate.open",
+                    new AMQP.BasicProperties.Builder()
+                            .headers(Map.of("BCC", List.of(queue.group())))
+                            .build(),
+                    "forged".getBytes(UTF_8));
+            channel.basicPublish("amq.topic", "gate.open", null, "real".getBytes(UTF_8));
+            expect(client, "PUBLISH gate/open real q0");
+        }
+    }
+
+    @Test
+    void messagesCrossToAmqpAndBack() throws Exception {
+        try (var amqp = amqpFactory().newConnection()) {
             var channel = amqp.createChannel();
             channel.queueDeclare(
                     "bridge",

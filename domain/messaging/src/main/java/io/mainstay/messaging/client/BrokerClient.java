@@ -250,6 +250,16 @@ public final class BrokerClient {
         }
     }
 
+    /// Returns the size of the deliveries that this connection may buffer if all others do the same.
+    public long outputShareBytes() {
+        return core.services().quotas().outputShareBytes();
+    }
+
+    /// Limits the unwritten deliveries to the current [#outputShareBytes].
+    public void limitOutputToShare() {
+        core.window().limit(outputShareBytes());
+    }
+
     public long unwrittenBytes() {
         return unwrittenBytes;
     }

@@ -18,6 +18,7 @@ public final class ClientQuotas {
 
     public static final long MAX_PENDING_BYTES = 16L << 20;
     private static final long MIN_PENDING_BYTES = 64 << 10;
+    private static final long MIN_OUTPUT_BYTES = 16 << 10;
 
     /// Maximum size of the pending publishes of all connections: one eighth of the heap.
     private static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
@@ -115,6 +116,14 @@ public final class ClientQuotas {
 
     NodeUnackedLimit unackedLimit() {
         return unackedLimit;
+    }
+
+    /// Returns one connection's share of an eighth of the heap.
+    long outputShareBytes() {
+        return Math.clamp(
+                NODE_MAX_PENDING_BYTES / Math.max(1, connections),
+                MIN_OUTPUT_BYTES,
+                ConnectionWindow.MAX_BYTES);
     }
 
     public int maxConnections() {

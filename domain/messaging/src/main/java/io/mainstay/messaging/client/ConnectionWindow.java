@@ -17,11 +17,17 @@ public final class ConnectionWindow implements DeliveryWindow {
     private final AtomicLong used = new AtomicLong();
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
     private final Runnable onOpened;
+    private volatile long maxBytes = MAX_BYTES;
 
     /// @param onOpened runs on any thread when capacity becomes available after a consumer was
     ///     denied
     public ConnectionWindow(Runnable onOpened) {
         this.onOpened = onOpened;
+    }
+
+    /// Changes the limit. Consumers that wait already retry after the next write.
+    void limit(long bytes) {
+        maxBytes = bytes;
     }
 
     public static long cost(int bodyBytes) {
@@ -47,7 +53,7 @@ public final class ConnectionWindow implements DeliveryWindow {
     /// delivered.
     private boolean acquire(int bytes) {
         long current = used.get();
-        while (current < MAX_BYTES) {
+        while (current < maxBytes) {
             if (used.compareAndSet(current, current + cost(bytes))) {
                 return true;
             }
@@ -58,11 +64,11 @@ public final class ConnectionWindow implements DeliveryWindow {
 
     @Override
     public boolean hasCapacity() {
-        if (used.get() < MAX_BYTES) {
+        if (used.get() < maxBytes) {
             return true;
         }
         hasWaiters.set(true);
-        return used.get() < MAX_BYTES;
+        return used.get() < maxBytes;
     }
 
     @Override
@@ -77,7 +83,7 @@ public final class ConnectionWindow implements DeliveryWindow {
 
     /// Releases the [#cost] of deliveries that have been written.
     public void onWritten(long cost) {
-        if (used.addAndGet(-cost) < MAX_BYTES / 2 && hasWaiters.compareAndSet(true, false)) {
+        if (used.addAndGet(-cost) < maxBytes / 2 && hasWaiters.compareAndSet(true, false)) {
             wakeWaiters();
         }
     }

@@ -84,8 +84,15 @@ public final class LeaderQueueAccess implements MqttQueues {
         return targets.stream()
                 .collect(
                         Collectors.groupingBy(
-                                QueueView::group,
+                                LeaderQueueAccess::backlogOf,
                                 Collectors.mapping(QueueView::id, Collectors.toList())));
+    }
+
+    /// A stream of a Kafka topic fails independently of its raft group and does not deduplicate, so it must not share the retries of other queues.
+    private static int backlogOf(QueueView queue) {
+        return queue.topic() == null
+                ? queue.group()
+                : Integer.MIN_VALUE | Long.hashCode(queue.id());
     }
 
     @Override

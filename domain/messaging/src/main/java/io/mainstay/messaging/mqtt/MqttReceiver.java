@@ -193,12 +193,17 @@ public final class MqttReceiver {
                     if (result.isOk()) {
                         awaitForwarded(batchAcks, result.values());
                     } else {
-                        retry(batchAcks, () -> submit(batch));
+                        retry(
+                                batchAcks,
+                                () ->
+                                        session.awaitRoom(
+                                                new SessionChange.Publish(List.of()),
+                                                () -> submit(batch)));
                     }
                 });
     }
 
-    private void retry(List<Ack> batch, Runnable attempt) {
+    private void retry(List<Ack> batch, Runnable scheduleAttempt) {
         if (session.isClosing()) {
             batch.forEach(ack -> complete(ack, false, MqttSession.lostError()));
             // Later messages must not overtake these.
@@ -207,7 +212,7 @@ public final class MqttReceiver {
             }
             endBatch();
         } else {
-            session.transport.executeAfter(MqttSession.RETRY_MS, attempt);
+            scheduleAttempt.run();
         }
     }
 
@@ -218,7 +223,14 @@ public final class MqttReceiver {
                         .whenComplete(
                                 (rejected, failure) -> {
                                     if (failure != null) {
-                                        retry(batch, () -> awaitForwarded(batch, sequences));
+                                        retry(
+                                                batch,
+                                                () ->
+                                                        session.transport.executeAfter(
+                                                                MqttSession.RETRY_MS,
+                                                                () ->
+                                                                        awaitForwarded(
+                                                                                batch, sequences)));
                                         return;
                                     }
                                     for (int i = 0; i < batch.size(); i++) {

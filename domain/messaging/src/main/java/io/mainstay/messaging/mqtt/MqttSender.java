@@ -23,6 +23,9 @@ public final class MqttSender {
     private static final int MAX_STAGED_BYTES = 256 << 10;
     private static final int MAX_HELD_FANOUT_BYTES = 1 << 20;
 
+    /// Beyond this total of the node, a connection holds only its share.
+    private static final long NODE_MAX_HELD_FANOUT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
     /// The lower half of the packet ids is derived from queue sequences, so that a redelivery has its original id. The upper half is for staged deliveries.
     private static final int HALF_OF_IDS = 32_767;
 
@@ -50,8 +53,10 @@ public final class MqttSender {
         return !live.isEmpty();
     }
 
-    void restore(StagedDelivery staged) {
+    /// @param isReadable false to complete the delivery without its message
+    void restore(StagedDelivery staged, boolean isReadable) {
         PendingDelivery delivery = new PendingDelivery(staged.message(), staged.identifiers());
+        delivery.message = isReadable ? staged.message() : null;
         delivery.packetId = staged.packetId();
         delivery.isStaged = true;
         delivery.isDuplicate = true;
@@ -81,16 +86,31 @@ public final class MqttSender {
 
     void addFromFanout(PendingDelivery delivery) {
         boolean mustWait = !session.canSend() || !replays.isEmpty() || heldFanoutBytes > 0;
-        if (mustWait
-                ? heldFanoutBytes + delivery.weight > MAX_HELD_FANOUT_BYTES
-                : !session.transport.canBuffer(delivery.weight)) {
+        if (mustWait ? !canHold(delivery.weight) : !session.transport.canBuffer(delivery.weight)) {
             session.service.droppedSlow.increment();
         } else if (mustWait) {
-            heldFanoutBytes += delivery.weight;
+            countHeld(delivery.weight);
             live.add(delivery);
         } else {
             sendOrDrop(delivery);
         }
+    }
+
+    private boolean canHold(int bytes) {
+        boolean isShort =
+                session.service.heldFanoutBytes.get() + bytes > NODE_MAX_HELD_FANOUT_BYTES;
+        return heldFanoutBytes + bytes <= MAX_HELD_FANOUT_BYTES
+                && (!isShort || heldFanoutBytes + bytes <= session.client.outputShareBytes());
+    }
+
+    private void countHeld(int bytes) {
+        heldFanoutBytes += bytes;
+        session.service.heldFanoutBytes.addAndGet(bytes);
+    }
+
+    /// Call it after the fan-out has stopped.
+    void close() {
+        countHeld(-heldFanoutBytes);
     }
 
     void sendWaiting() {
@@ -104,7 +124,9 @@ public final class MqttSender {
                 stage(queue);
                 return;
             }
-            heldFanoutBytes -= next.isFromFanout() ? next.weight : 0;
+            if (next.isFromFanout()) {
+                countHeld(-next.weight);
+            }
             sendOrDrop(queue.remove());
         }
     }
@@ -211,7 +233,11 @@ public final class MqttSender {
         wasRefused = !result.isOk();
         if (wasRefused) {
             batch.forEach(delivery -> byPacketId.remove(delivery.packetId));
-            session.transport.executeAfter(MqttSession.RETRY_MS, this::endStaging);
+            if (batch.getFirst().weight > SessionChange.Stage.ALLOWANCE_BYTES) {
+                session.awaitRoom(new SessionChange.Stage(List.of()), this::endStaging);
+            } else {
+                session.transport.executeAfter(MqttSession.RETRY_MS, this::endStaging);
+            }
             return;
         }
         for (int i = 0; i < batch.size(); i++) {

@@ -9,6 +9,7 @@ import io.mainstay.platform.Clock;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
@@ -25,6 +26,9 @@ public final class MqttService {
     final LongAdder sent = new LongAdder();
     final LongAdder droppedSlow = new LongAdder();
     final LongAdder droppedOversized = new LongAdder();
+
+    /// The QoS 0 messages that wait for a SUBACK or behind retained messages.
+    final AtomicLong heldFanoutBytes = new AtomicLong();
 
     public MqttService(MqttStore store, TopicFanout fanout, Clock clock, long maxExpirySeconds) {
         this.store = store;

@@ -159,7 +159,7 @@ public final class MqttSession {
                             if (contents.id() != id || isClosing) {
                                 return CompletableFuture.failedFuture(lostError());
                             }
-                            contents.staged().forEach(delivery -> sender().restore(delivery));
+
                             return subscriptions().restore(contents);
                         });
     }
@@ -250,6 +250,9 @@ public final class MqttSession {
         if (sender != null) {
             sender.sendWaiting();
         }
+        if (subscriptions != null) {
+            subscriptions.updateCredit();
+        }
     }
 
     boolean canSend() {
@@ -311,6 +314,22 @@ public final class MqttSession {
                                             }
                                             done.accept(result);
                                         }));
+    }
+
+    /// Repeats an empty change until there is room for its kind, or the connection closes. Repeating the refused change would write its messages to the log each time.
+    void awaitRoom(SessionChange probe, Runnable then) {
+        transport.executeAfter(
+                RETRY_MS,
+                () ->
+                        write(
+                                probe,
+                                result -> {
+                                    if (result.isOk() || isClosing) {
+                                        then.run();
+                                    } else {
+                                        awaitRoom(probe, then);
+                                    }
+                                }));
     }
 
     /// Writes a change and returns its values.
@@ -376,6 +395,9 @@ public final class MqttSession {
         isClosing = true;
         if (subscriptions != null) {
             subscriptions.close();
+        }
+        if (sender != null) {
+            sender.close();
         }
         try {
             checkWill();

@@ -53,6 +53,13 @@ final class MqttSubscriptions implements FanoutListener {
         for (StoredSubscription subscription : contents.subscriptions()) {
             try {
                 checkReadable(subscription.filter());
+                if (subscription.usesQueue()) {
+                    checkQueue(
+                            subscription.isShared()
+                                    ? MqttTopics.sharedQueue(
+                                            subscription.filter(), subscription.id())
+                                    : sessionQueueName());
+                }
             } catch (ClientException denied) {
                 LOG.info(
                         "Removing a subscription of a resumed MQTT session: user '{}' may no longer read it",
@@ -69,6 +76,8 @@ final class MqttSubscriptions implements FanoutListener {
                 steps.add(bind(subscription));
             }
         }
+        contents.staged()
+                .forEach(staged -> session.sender().restore(staged, isReadable(staged.message())));
         if (!queued.isEmpty() || sessionQueue().exists()) {
             steps.add(sessionQueue().restore(queued, contents.lastId()));
         }
@@ -80,6 +89,9 @@ final class MqttSubscriptions implements FanoutListener {
         StoredSubscription old = byFilter.get(filter);
         try {
             validate(filter, old == null);
+            if (request.qos() > 0 && !MqttTopics.isShared(filter)) {
+                checkQueue(sessionQueueName());
+            }
         } catch (ClientException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -135,6 +147,12 @@ final class MqttSubscriptions implements FanoutListener {
         return bind(subscription)
                 .thenCompose(
                         _ -> {
+                            try {
+                                // A revocation during the bind has not seen this filter.
+                                checkReadable(subscription.filter());
+                            } catch (ClientException denied) {
+                                return CompletableFuture.<Void>failedFuture(denied);
+                            }
                             put(subscription);
                             return CompletableFuture.allOf(
                                     subscription.usesQueue()
@@ -245,14 +263,15 @@ final class MqttSubscriptions implements FanoutListener {
         return completedFuture(null);
     }
 
+    private String sessionQueueName() {
+        return MqttTopics.sessionQueue(session.clientId, session.id());
+    }
+
     private SubscriptionQueue sessionQueue() {
         if (sessionQueue == null) {
             sessionQueue =
                     new SubscriptionQueue(
-                            session,
-                            MqttTopics.sessionQueue(session.clientId, session.id()),
-                            session.id(),
-                            this::matchesOf);
+                            session, sessionQueueName(), session.id(), this::matchesOf);
         }
         return sessionQueue;
     }
@@ -329,6 +348,35 @@ final class MqttSubscriptions implements FanoutListener {
 
     private void checkReadable(String filter) throws ClientException {
         session.checkTopic(TopologyView.Operation.READ, MqttTopics.bindingKey(filter));
+    }
+
+    private void checkQueue(String name) throws ClientException {
+        session.client.permissions().checkQueue(TopologyView.Operation.READ, name);
+    }
+
+    /// Whether a delivery of an earlier connection, which may have had more permissions, can be repeated.
+    private boolean isReadable(@Nullable MqttApplicationMessage message) {
+        try {
+            if (message != null
+                    && byFilter.keySet().stream()
+                            .noneMatch(
+                                    filter ->
+                                            MqttTopics.matches(
+                                                    MqttTopics.withoutShare(filter),
+                                                    message.topic()))) {
+                checkReadable(message.topic());
+            }
+            return true;
+        } catch (ClientException denied) {
+            return false;
+        }
+    }
+
+    void updateCredit() {
+        if (sessionQueue != null) {
+            sessionQueue.updateCredit();
+        }
+        sharedQueues.forEach((_, queue) -> queue.updateCredit());
     }
 
     void checkPermissions() throws ClientException {

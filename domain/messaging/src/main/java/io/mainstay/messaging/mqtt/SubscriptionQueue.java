@@ -3,10 +3,12 @@ package io.mainstay.messaging.mqtt;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.messaging.api.BindingView;
+import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientException;
@@ -32,11 +34,17 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
     /// The binding argument with the id of the subscription.
     private static final String ID_ARGUMENT = "x-mqtt-subscription";
 
+    private static final int FIRST_ESTIMATE_BYTES = 256 << 10;
+
     private final MqttSession session;
     private final String name;
     private final long owner;
     private final Function<MqttApplicationMessage, List<StoredSubscription>> matcher;
     private @Nullable ClientConsumer consumer;
+    private long credit;
+
+    /// The expected size of a message. It rises at once, and falls by half with each message.
+    private int estimatedBytes = FIRST_ESTIMATE_BYTES;
 
     /// @param owner the id of the session or shared subscription
     /// @param matcher returns the subscriptions that want a message
@@ -130,7 +138,20 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
                     }
                 });
         return CompletableFuture.allOf(changes.toArray(CompletableFuture[]::new))
-                .thenCompose(_ -> consume());
+                .thenCompose(
+                        _ ->
+                                subscriptions.isEmpty() && !isReadable()
+                                        ? completedFuture(null)
+                                        : consume());
+    }
+
+    private boolean isReadable() {
+        try {
+            session.client.permissions().checkQueue(TopologyView.Operation.READ, name);
+            return true;
+        } catch (ClientException denied) {
+            return false;
+        }
     }
 
     CompletableFuture<Void> consume() {
@@ -145,10 +166,31 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
                         session.sender().window(),
                         0,
                         null,
-                        new QueueSession.StreamOffset.Next());
+                        new QueueSession.StreamOffset.Next(),
+                        new ConsumerOptions(true, "", false, false));
         return declare()
                 .thenCompose(queue -> session.client.consume(queue, spec, this))
-                .thenAccept(started -> consumer = started);
+                .thenAccept(
+                        started -> {
+                            consumer = started;
+                            updateCredit();
+                        });
+    }
+
+    /// Keeps the backlog of a slow client in its queue. The connection's window alone would not, since each consumer of a remote queue has a buffer before it.
+    void updateCredit() {
+        if (consumer == null || session.isClosing()) {
+            return;
+        }
+        session.client.limitOutputToShare();
+        long target = Math.max(1, session.client.outputShareBytes() / estimatedBytes);
+        if (credit > 2 * target
+                || (credit <= target / 2
+                        && !session.hasWaitingDeliveries()
+                        && session.transport.isWritable())) {
+            credit = target;
+            consumer.handle().setCredit(target, null);
+        }
     }
 
     /// Returns the unacked messages to the queue.
@@ -162,7 +204,14 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
     @Override
     public void onDelivery(ClientConsumer from, long tag, Delivery delivery) {
         MqttApplicationMessage message = MqttMessageMapper.fromStored(delivery.message());
-        List<StoredSubscription> matches = message == null ? List.of() : matcher.apply(message);
+        List<StoredSubscription> matches = // The default exchange bypasses topic permissions.
+                message == null || delivery.message().exchange().isEmpty()
+                        ? List.of()
+                        : matcher.apply(message);
+        credit--;
+        if (message != null) {
+            estimatedBytes = Math.max(message.weight(), estimatedBytes / 2);
+        }
         if (message == null || matches.isEmpty()) {
             skip(from, tag);
             return;

@@ -37,6 +37,8 @@ record ConnectRequest(
     /// The largest packet that MQTT can encode.
     static final int MAX_PACKET_BYTES = 268_435_455;
 
+    static final String MQTT_3_1 = "MQTT 3.1";
+
     private static final long FOREVER_SECONDS = 0xffff_ffffL;
 
     static ConnectRequest parse(MqttConnectMessage packet) throws MqttProtocolException {
@@ -84,7 +86,7 @@ record ConnectRequest(
         }
         return new ConnectRequest(
                 switch (header.version()) {
-                    case 3 -> "MQTT 3.1";
+                    case 3 -> MQTT_3_1;
                     case 4 -> "MQTT 3.1.1";
                     default -> "MQTT 5";
                 },

@@ -134,7 +134,11 @@ final class MqttConnection extends MessagingSocket {
         }
         isAccepted = true;
         hasExpiry = request.expirySeconds() > 0;
-        writer.sendConnAck((byte) 0, isPresent, properties.values());
+        // The flag is reserved in MQTT 3.1.
+        writer.sendConnAck(
+                (byte) 0,
+                isPresent && !request.protocol().equals(ConnectRequest.MQTT_3_1),
+                properties.values());
         startHeartbeats(0, request.keepAliveSeconds() * 1500L);
         opened.resumeDeliveries();
     }

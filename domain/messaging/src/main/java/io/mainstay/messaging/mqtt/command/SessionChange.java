@@ -89,6 +89,9 @@ public sealed interface SessionChange {
 
     /// Moves messages into the session. Returns 1 for each, or 0 if any session has staged it before.
     record Stage(List<Outgoing> messages) implements SessionChange {
+        /// A session may stage this much after others have used up the limit, up to twice that limit. An empty change tests for room beyond it.
+        public static final int ALLOWANCE_BYTES = 4 << 10;
+
         @Override
         public int weight() {
             return messages.stream().mapToInt(each -> 300 + each.delivery.weight()).sum();

@@ -20,7 +20,7 @@ public interface MqttQueues {
 
     boolean exists(VhostId vhost);
 
-    /// Returns the ids of a message's target queues, by raft group.
+    /// Returns the ids of a message's target queues, by raft group. A queue that is retried alone has a negative key.
     Map<Integer, List<Long>> route(MqttOutbox.Entry entry);
 
     /// Publishes to those of the queues that still exist. `done` does not run before this returns.

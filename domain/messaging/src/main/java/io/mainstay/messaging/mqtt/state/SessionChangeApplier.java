@@ -16,8 +16,6 @@ import java.util.List;
 ///
 /// Sessions and retained messages may each take the limit, and the outbox and the staged deliveries half of it each. A change is admitted while its kind is below its limit.
 record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
-    /// A session may stage this much after others have used up the limit, up to twice that limit.
-    private static final int STAGED_ALLOWANCE_BYTES = 4 << 10;
 
     /// A session may have this many unreleased packet ids after others have used up the limit.
     private static final int INCOMING_ALLOWANCE = 32;
@@ -161,7 +159,10 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
     }
 
     private boolean hasRoom(StoredSession session, SessionChange.Stage stage) {
-        boolean isSmall = session.stagedBytes() + stage.weight() <= STAGED_ALLOWANCE_BYTES;
+        boolean isSmall =
+                !stage.messages().isEmpty()
+                        && session.stagedBytes() + stage.weight()
+                                <= SessionChange.Stage.ALLOWANCE_BYTES;
         return state.stagedBytes() < (isSmall ? state.limitBytes : state.limitBytes / 2);
     }
 

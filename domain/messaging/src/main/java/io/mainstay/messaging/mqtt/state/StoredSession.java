@@ -20,6 +20,7 @@ import java.util.TreeMap;
 final class StoredSession {
     static final int OFFLINE = -1;
     static final int PACKET_ID_BYTES = 80;
+    private static final int LEVEL_BYTES = 128;
 
     final VhostKey key;
     final long id;
@@ -97,8 +98,9 @@ final class StoredSession {
         return existed;
     }
 
+    /// Levels count, because each may add a node to the tries of the exchange and the fan-out.
     private static int bytesOf(String filter) {
-        return 80 + MqttApplicationMessage.weightOf(filter);
+        return LEVEL_BYTES * filter.split("/", -1).length + MqttApplicationMessage.weightOf(filter);
     }
 
     void setRetainedAfter(String filter, @Nullable String topic) {
