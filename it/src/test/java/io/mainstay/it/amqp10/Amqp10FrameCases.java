@@ -15,6 +15,7 @@ import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnknownDescribedType;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Released;
@@ -32,6 +33,7 @@ import org.apache.qpid.protonj2.types.transactions.TransactionErrors;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
@@ -158,6 +160,49 @@ abstract class Amqp10FrameCases {
                 .isEqualTo(1);
         assertThat(client.send(flow(1, 1)).expect(Transfer.class).getMore()).isFalse();
         assertThat(client.expect(Flow.class).getDeliveryCount()).isEqualTo(0xffff_ffffL);
+    }
+
+    @Test
+    void stalledSessionDoesNotBlockAnother() throws Exception {
+        int count = 60;
+        for (int i = 0; i < count; i++) {
+            client.send(
+                    transfer(PUBLISHER, nextId++).setSettled(true),
+                    new AmqpValue<>("x".repeat(100_000)));
+        }
+        send(PUBLISHER, "last");
+        client.sendOn(1, new Begin().setNextOutgoingId(0).setIncomingWindow(1).setOutgoingWindow(1))
+                .expect(Begin.class);
+        client.sendOn(1, receiver(9, new Source().setAddress(queue))).expect(Attach.class);
+        client.sendOn(1, flow(0, 1).setHandle(9).setLinkCredit(count)).expect(Transfer.class);
+
+        attachSender(3, new Target().setAddress(queue + "-other"));
+        send(3, "other");
+        client.send(receiver(4, new Source().setAddress(queue + "-other"))).expect(Attach.class);
+        assertThat(client.send(flow(0, WINDOW).setHandle(4).setLinkCredit(1)).expectValue())
+                .isEqualTo("other");
+
+        client.sendOn(1, flow(1, Integer.MAX_VALUE));
+        for (int received = 0; received < count; ) {
+            received += client.expect(Transfer.class).getMore() ? 0 : 1;
+        }
+        assertDrains("last");
+    }
+
+    @Test
+    void modifiedOutcomeWithAnnotationsEndsTheLinkAndKeepsTheMessage() throws Exception {
+        send(PUBLISHER, "m");
+        assertDrains("m");
+        client.send(
+                disposition(
+                        0,
+                        0,
+                        new Modified(true, true, Map.of(Symbol.valueOf("x-opt-reason"), "r"))));
+        assertThat(client.expect(Detach.class).getError().getCondition())
+                .isEqualTo(AmqpError.NOT_IMPLEMENTED);
+        client.send(new Detach().setHandle(CONSUMER).setClosed(true));
+        attachConsumer();
+        assertDrains("m");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp10;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.platform.sim.Fuzzer;
 import io.mainstay.testkit.Conditions;
@@ -29,16 +30,19 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Runs all AMQP 1.0 cases against one node in its own process.
 class Amqp10Test {
@@ -84,6 +88,36 @@ class Amqp10Test {
         try (RawAmqp10Client _ = RawAmqp10Client.open(node.amqpPort(), 0)) {
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/messaging/connections").body())
                     .contains("AMQP 1-0");
+            assertThat(TestHttp.get(node.httpUrl() + "/metrics").body())
+                    .containsPattern(
+                            "mainstay_protocol_connections\\{.*protocol=\"amqp10\".*} [1-9]");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void pythonClientWorks(@TempDir Path directory) throws Exception {
+        Path packages = Path.of("/usr/lib/python3/dist-packages");
+        assumeTrue(
+                Files.exists(packages.resolve("proton")) && Files.exists(packages.resolve("pika")),
+                "skipped: Debian's python3-qpid-proton or python3-pika is missing");
+        Path log = directory.resolve("python.log");
+        Path script = Path.of(getClass().getResource("/amqp10/proton_client.py").toURI());
+        Process python =
+                new ProcessBuilder(
+                                "/usr/bin/python3",
+                                script.toString(),
+                                Integer.toString(node.amqpPort()))
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        try {
+            boolean passed =
+                    python.waitFor(RawAmqp10Client.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                            && python.exitValue() == 0;
+            assertThat(passed).as("%s", Files.readString(log)).isTrue();
+        } finally {
+            python.destroyForcibly();
         }
     }
 

@@ -320,6 +320,7 @@ abstract class RabbitMqClientCases {
         first.context().requeue();
         Arrival second = next();
         assertThat(second.message().firstAcquirer()).isFalse();
+        assertThat(second.message().deliveryCount()).isZero();
         second.context().discard();
         Message dead = next().message();
         assertThat(dead.annotation("x-first-death-reason")).isEqualTo("rejected");

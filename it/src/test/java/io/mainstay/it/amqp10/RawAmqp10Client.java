@@ -32,7 +32,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Sends and receives single frames on channel 0, for what no stock client does.
+/// Sends and receives single frames, for what no stock client does.
 final class RawAmqp10Client implements AutoCloseable {
 
     static final int TIMEOUT_MS = 1000 * Integer.getInteger("jms.seconds", 60);
@@ -156,6 +156,11 @@ final class RawAmqp10Client implements AutoCloseable {
 
     RawAmqp10Client send(Object... values) throws IOException {
         write(frame(0, encode(values)));
+        return this;
+    }
+
+    RawAmqp10Client sendOn(int channel, Object performative) throws IOException {
+        write(ByteBuffer.wrap(frame(0, encode(performative))).putShort(6, (short) channel).array());
         return this;
     }
 

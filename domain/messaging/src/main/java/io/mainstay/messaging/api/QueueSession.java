@@ -135,7 +135,9 @@ public interface QueueSession extends AutoCloseable {
         /// it.
         REJECT(2),
         /// Like [#REQUEUE], for a message that the application has not seen. The delivery is not counted and does not mark the message as redelivered. Needs [Messaging#isFinalized].
-        RELEASE(3);
+        RELEASE(3),
+        /// Like [#REQUEUE], for a delivery that has not failed. Only a quorum queue counts it, for its delivery limit. Needs a finalized cluster.
+        RETURN(4);
 
         private final int number;
 

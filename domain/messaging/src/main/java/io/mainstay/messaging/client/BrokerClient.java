@@ -213,7 +213,8 @@ public final class BrokerClient {
         return window;
     }
 
-    private void onWindowOpened() {
+    /// Lets the consumers that were denied a delivery retry. Thread-safe.
+    public void onWindowOpened() {
         core.runOnEventLoop(this::wakeConsumers);
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -31,6 +32,29 @@ public final class ClientConsumer {
 
         /// Called after the server has closed the consumer: its queue is deleted or unavailable, a permission is revoked, or an ack has timed out.
         void onEnded(ClientConsumer consumer, ClientException reason);
+
+        /// Whether messages must stay in the queue for now. Deliveries in transit still arrive. Call [BrokerClient#onWindowOpened] when the pause ends. Runs on any thread.
+        default boolean isPaused() {
+            return false;
+        }
+    }
+
+    private record PausableWindow(DeliveryWindow shared, Listener listener)
+            implements DeliveryWindow {
+        @Override
+        public boolean tryAcquire(int bytes) {
+            return !listener.isPaused() && shared.tryAcquire(bytes);
+        }
+
+        @Override
+        public boolean hasCapacity() {
+            return !listener.isPaused() && shared.hasCapacity();
+        }
+
+        @Override
+        public void release(int bytes) {
+            shared.release(bytes);
+        }
     }
 
     private final BrokerClient client;
@@ -65,12 +89,12 @@ public final class ClientConsumer {
     }
 
     CompletableFuture<ClientConsumer> subscribe() {
-        ChannelWindow window = client.window();
+        DeliveryWindow window = spec.autoAck() ? client.window().autoAckWindow() : client.window();
         handle =
                 client.session()
                         .consume(
                                 queue,
-                                spec.withWindow(spec.autoAck() ? window.autoAckWindow() : window),
+                                spec.withWindow(new PausableWindow(window, listener)),
                                 new QueueEvents());
         return subscribed;
     }

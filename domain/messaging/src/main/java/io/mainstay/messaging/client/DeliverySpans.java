@@ -41,7 +41,7 @@ public final class DeliverySpans {
             span.end(
                     switch (settlement) {
                         case ACK -> Outcome.ACKED;
-                        case REQUEUE, RELEASE -> Outcome.REQUEUED;
+                        case REQUEUE, RELEASE, RETURN -> Outcome.REQUEUED;
                         case REJECT -> Outcome.REJECTED;
                     });
         }

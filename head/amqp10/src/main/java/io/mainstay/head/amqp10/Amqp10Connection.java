@@ -16,6 +16,7 @@ import io.mainstay.head.messaging.MessagingSocket;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ConnectionWindow;
 import io.mainstay.messaging.jms.JmsClient;
 import io.netty.channel.ChannelPipeline;
 
@@ -46,6 +47,9 @@ public final class Amqp10Connection extends MessagingSocket {
     /// Limits the partially received messages of all links, as a multiple of the max message size.
     private static final int MAX_PARTIAL_MESSAGES = 4;
 
+    /// Above this, all deliveries of the connection pause. A stalled session queues at most one connection window.
+    private static final long MAX_QUEUED_BYTES = 3 * ConnectionWindow.MAX_BYTES;
+
     private enum Stage {
         SASL_HEADER,
         SASL,
@@ -70,6 +74,9 @@ public final class Amqp10Connection extends MessagingSocket {
     /// The deliveries and flows of all sessions that wait for the client's incoming window.
     int queuedFrames;
 
+    /// The size of the deliveries among them.
+    long queuedBytes;
+
     /// The size of the management responses among them, which no delivery window limits.
     long queuedResponseBytes;
 
@@ -83,17 +90,19 @@ public final class Amqp10Connection extends MessagingSocket {
 
     @Override
     protected void addCodecs(ChannelPipeline pipeline) {
+        traffic().switchProtocol("amqp10");
         pipeline.addLast(decoder);
     }
 
+    /// Includes the queued deliveries, which also only the client can free.
     @Override
     public long incompleteInputBytes() {
-        return partialBytes + decoder.bufferedBytes();
+        return partialBytes + decoder.bufferedBytes() + queuedBytes;
     }
 
     @Override
     protected boolean hasBufferedOutput() {
-        return queuedFrames > 0;
+        return queuedBytes > MAX_QUEUED_BYTES;
     }
 
     @Override

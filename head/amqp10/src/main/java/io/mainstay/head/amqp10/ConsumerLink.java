@@ -324,6 +324,11 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
     }
 
     @Override
+    public boolean isPaused() {
+        return session.window.isStalled();
+    }
+
+    @Override
     public void onEnded(ClientConsumer from, ClientException reason) {
         fail(
                 reason.kind() == Kind.NOT_FOUND
@@ -348,7 +353,8 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
             case Accepted _ -> Settlement.ACK;
             case Rejected _ -> Settlement.REJECT;
             case Modified modified when modified.isUndeliverableHere() -> Settlement.REJECT;
-            case Released _ when isJms -> Settlement.RELEASE;
+            case Modified modified when !modified.isDeliveryFailed() -> Settlement.RETURN;
+            case Released _ -> isJms ? Settlement.RELEASE : Settlement.RETURN;
             case null, default -> Settlement.REQUEUE;
         };
     }

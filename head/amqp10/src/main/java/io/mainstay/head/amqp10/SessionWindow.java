@@ -3,6 +3,7 @@ package io.mainstay.head.amqp10;
 import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ConnectionWindow;
 
 import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Flow;
@@ -13,12 +14,12 @@ import java.util.ArrayDeque;
 
 /// A session's flow control, which counts transfer frames.
 ///
-/// Deliveries wait here while the client's incoming window is closed. They then still count against the connection's delivery window, which bounds their size. The server's own window never closes: link credit and TCP throttle publishers.
+/// Deliveries wait here while the client's incoming window is closed. The session's consumers pause meanwhile, and those of other sessions continue. The server's own window never closes: link credit and TCP throttle publishers.
 final class SessionWindow {
 
     private static final int WINDOW_FRAMES = Integer.MAX_VALUE;
 
-    /// Far more than the deliveries that fit into a connection's delivery window.
+    /// More than the deliveries that a connection can queue.
     private static final int MAX_QUEUED_FRAMES = 1 << 17;
 
     private sealed interface Queued {
@@ -37,6 +38,7 @@ final class SessionWindow {
     private int nextIncomingId;
     private int nextOutgoingId;
     private long clientWindow;
+    private volatile boolean stalled;
 
     SessionWindow(Amqp10Session session, Begin begin) {
         this.session = session;
@@ -57,6 +59,11 @@ final class SessionWindow {
                         .setIncomingWindow(WINDOW_FRAMES)
                         .setOutgoingWindow(WINDOW_FRAMES)
                         .setHandleMax(Amqp10Connection.MAX_LINKS - 1));
+    }
+
+    /// Whether a delivery waits for the client's incoming window. Thread-safe.
+    boolean isStalled() {
+        return stalled;
     }
 
     void onTransfer() {
@@ -110,9 +117,12 @@ final class SessionWindow {
     }
 
     private void count(Queued item, int change) {
-        if (item.link() instanceof ManagementResponseLink
-                && item instanceof QueuedDelivery response) {
-            session.connection.queuedResponseBytes += (long) change * response.bytes();
+        if (item instanceof QueuedDelivery delivery) {
+            long bytes = change * ConnectionWindow.cost(delivery.bytes());
+            session.connection.queuedBytes += bytes;
+            if (item.link() instanceof ManagementResponseLink) {
+                session.connection.queuedResponseBytes += bytes;
+            }
         }
         item.link().queuedFrames += change;
         session.connection.queuedFrames += change;
@@ -124,11 +134,16 @@ final class SessionWindow {
                 case QueuedFlow queued -> writeFlow(queued.flow());
                 case QueuedDelivery delivery -> {
                     if (!writeFrames(delivery)) {
+                        stalled = true;
                         return;
                     }
                 }
             }
             count(queue.removeFirst(), -1);
+        }
+        if (stalled) {
+            stalled = false;
+            session.connection.client().onWindowOpened();
         }
     }
 

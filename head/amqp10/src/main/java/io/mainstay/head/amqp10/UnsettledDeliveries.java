@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
@@ -85,6 +86,12 @@ final class UnsettledDeliveries {
         }
         Map<Long, Unsettled> range = byId.subMap(first, first + count);
         List<Unsettled> deliveries = new ArrayList<>(range.values());
+        if (outcome instanceof Modified modified
+                && modified.getMessageAnnotations() != null
+                && !modified.getMessageAnnotations().isEmpty()) {
+            rejectAnnotations(deliveries, state);
+            return;
+        }
         range.clear();
         if (disposition.getSettled() && !retired.isEmpty()) {
             retired.subMap(first, first + count).clear();
@@ -112,6 +119,15 @@ final class UnsettledDeliveries {
         if (!disposition.getSettled() && !deliveries.isEmpty()) {
             writeSettled(first, deliveries.getLast().id(), state);
         }
+    }
+
+    /// A stored message cannot change. A disposition has no response, so the error ends the links.
+    private void rejectAnnotations(List<Unsettled> deliveries, DeliveryState state) {
+        String reason =
+                "The message-annotations of a modified outcome are not supported: publish a changed copy instead";
+        session.connection.transactions.doom(state, reason);
+        ClientException error = new ClientException(Kind.UNSUPPORTED, reason);
+        deliveries.forEach(delivery -> delivery.link().fail(error));
     }
 
     void onDischarged(Unsettled delivery, DeliveryState outcome) {

@@ -360,6 +360,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 settlements.add(sequence);
             }
             case REQUEUE -> requeue(sequence, owner.hasOptions());
+            case RETURN -> requeue(sequence, false);
             case RELEASE -> release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
         }

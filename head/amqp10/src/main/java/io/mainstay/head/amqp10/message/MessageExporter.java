@@ -107,7 +107,8 @@ public final class MessageExporter {
             header.setTimeToLive(Math.min(Long.parseLong(ttl), ComposedMessage.MAX_TTL_MS));
         }
         if (delivery.redelivered()) {
-            header.setDeliveryCount(Math.max(1, delivery.returns()));
+            // A JMS client derives the redelivered flag from the count.
+            header.setDeliveryCount(Math.max(forJms ? 1 : 0, delivery.returns()));
         }
         return header;
     }

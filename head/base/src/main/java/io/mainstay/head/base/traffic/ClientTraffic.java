@@ -18,7 +18,6 @@ public final class ClientTraffic {
     /// A power of two.
     private static final int CACHED_FLOWS = 8;
 
-    private final ProtocolTraffic protocol;
     private final long id;
     private final String host;
     private final int port;
@@ -30,6 +29,7 @@ public final class ClientTraffic {
     /// Recent flows, by the hash of their target. A race only causes a miss.
     private final @Nullable FlowCounter[] flows = new FlowCounter[CACHED_FLOWS];
 
+    private volatile ProtocolTraffic protocol;
     private volatile ClientIdentity identity = ClientIdentity.UNKNOWN;
 
     ClientTraffic(
@@ -49,6 +49,12 @@ public final class ClientTraffic {
 
     private static int portOf(@Nullable SocketAddress address) {
         return address instanceof InetSocketAddress inet ? inet.getPort() : 0;
+    }
+
+    /// Counts the connection under another protocol of the same port from now on. Call it before [#onClosed], and on the same thread.
+    public void switchProtocol(String name) {
+        ProtocolTraffic previous = protocol;
+        protocol = previous.moveConnectionTo(name);
     }
 
     public void onRequest() {

@@ -40,6 +40,14 @@ public final class ProtocolTraffic {
         return monitor.add(this, remote, local);
     }
 
+    ProtocolTraffic moveConnectionTo(String otherName) {
+        ProtocolTraffic other = monitor.protocol(otherName);
+        connections.decrementAndGet();
+        other.opened.incrementAndGet();
+        other.connections.incrementAndGet();
+        return other;
+    }
+
     void onClosed(long id) {
         if (monitor.remove(id)) {
             connections.decrementAndGet();
