@@ -63,6 +63,11 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private boolean browsePaused;
     private boolean stopped;
     private long pullCount;
+    private long pullTimeoutMs;
+
+    /// The number of the last dispatch since the last pull, or -1.
+    private long lastDispatch = -1;
+
     private @Nullable Future<?> pullTimer;
 
     OpenWireConsumer(
@@ -166,6 +171,8 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         }
         endPull();
         credit = 1;
+        pullTimeoutMs = timeoutMs;
+        lastDispatch = -1;
         if (timeoutMs < 0) {
             drainPull();
             return;
@@ -177,6 +184,13 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                             .channel()
                             .eventLoop()
                             .schedule(this::drainPull, timeoutMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /// A client that suppresses a duplicate does not pull again, and waits without a timeout.
+    private void repeatPull(MessageAck suppressed) {
+        if (!stopped && suppressed.last().dispatchNumber() == lastDispatch) {
+            pull(pullTimeoutMs);
         }
     }
 
@@ -215,6 +229,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         endPull();
         credit = Math.max(0, credit - 1);
         long number = info.browser() ? ++browsed : dispatchNumbers.getAsLong();
+        lastDispatch = number;
         OpenWireMessageId.Key key = keyOf(delivery, 0);
         if (renamed.remove(key) || messages.contains(key)) {
             key = keyOf(delivery, number);
@@ -257,6 +272,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             browsedAndAcked = Math.clamp(ack.last().dispatchNumber(), browsedAndAcked, browsed);
         } else if (ack.type() == AckType.DELIVERED && ack.first() == null && ack.count() == 1) {
             messages.markReplayed(ack.last());
+            repeatPull(ack);
         } else if (ack.type() == AckType.DELIVERED || ack.type() == AckType.REDELIVERED) {
             messages.markReceivedUpTo(ack.last().dispatchNumber());
         } else if (ack.type() == AckType.POISON) {
@@ -265,6 +281,9 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                             context.jms().prepareDeadLetters(source().queue()),
                             _ -> {
                                 settle(ack);
+                                if (isDuplicate(ack)) {
+                                    repeatPull(ack);
+                                }
                                 grantCredit();
                             });
         } else if (ack.transaction() == OpenWireRequest.NO_TRANSACTION) {
@@ -315,8 +334,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
 
     /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have finished with the first delivery.
     private Settlement settlementOf(MessageAck ack, DispatchedMessages.Entry entry) {
-        if (ack.poisonCause() != null
-                && ack.poisonCause().startsWith(DUPLICATE_CAUSE)
+        if (isDuplicate(ack)
                 && (!entry.redelivered()
                         || source().queue().settings().deadLetterExchange() == null)) {
             // It is no duplicate, or rejecting would drop it.
@@ -328,6 +346,10 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         }
         boolean failed = ack.type() == AckType.POISON || ack.type() == AckType.EXPIRED;
         return failed ? Settlement.REJECT : Settlement.ACK;
+    }
+
+    private static boolean isDuplicate(MessageAck ack) {
+        return ack.poisonCause() != null && ack.poisonCause().startsWith(DUPLICATE_CAUSE);
     }
 
     private void settleIn(OpenWireTransactions.OpenTransaction transaction, MessageAck ack)
