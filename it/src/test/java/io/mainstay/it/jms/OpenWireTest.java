@@ -2,6 +2,7 @@ package io.mainstay.it.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.jms.admin.RMQConnectionFactory;
@@ -21,6 +22,8 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQMapMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -36,6 +39,7 @@ import org.apache.activemq.command.MessagePull;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.transport.failover.FailoverTransport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -238,6 +242,59 @@ class OpenWireTest extends ActiveMqClientCases {
         session.createProducer(other).send(scheduled);
         expect(session.createConsumer(other), "scheduled");
         expect(session.createConsumer(full), "first", "scheduled");
+    }
+
+    @Test
+    void fullQueueDoesNotDelayOtherScheduledMessages() throws Exception {
+        declareQueueForOneMessage();
+        Session session = session();
+        Queue full = session.createQueue(name);
+        Queue other = session.createQueue(name + ".other");
+        send(session, full, "first");
+        // Two of these exceed the bytes that the scheduler may have in flight.
+        String large = "a".repeat(MESSAGE_MAX_BYTES / 2 + 1);
+        Message scheduled = session.createTextMessage(large);
+        scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
+        for (Queue queue : List.of(full, full, other)) {
+            session.createProducer(queue).send(scheduled);
+        }
+        expect(session.createConsumer(other), large);
+        expect(session.createConsumer(full), "first", large, large);
+    }
+
+    @Test
+    void pullContinuesAfterTheClientSuppressesADuplicate() throws Exception {
+        var factory =
+                new ActiveMQConnectionFactory("failover:(" + url() + ")?jms.prefetchPolicy.all=0");
+        var connection = (ActiveMQConnection) connect(factory, null);
+        Session session = session(connection, Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue(name);
+        send(session(), queue, "a", "b", "c");
+        MessageConsumer consumer = session.createConsumer(queue);
+        expect(consumer, "a", "b", "c");
+        connection
+                .getTransport()
+                .narrow(FailoverTransport.class)
+                .handleTransportFailure(new IOException("reconnect"));
+        send(session(connection), queue, "d");
+        expect(consumer, "d");
+    }
+
+    @Test
+    void fullSubscriberThatMissesAScheduledMessageIsLogged() throws Exception {
+        declareQueueForOneMessage();
+        try (var connection = amqp()) {
+            connection.createChannel().queueBind(name, "amq.topic", name);
+        }
+        Session session = session();
+        Topic topic = session.createTopic(name);
+        send(session, topic, "first");
+        MessageConsumer subscriber = session.createConsumer(topic);
+        Message scheduled = session.createTextMessage("scheduled");
+        scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
+        session.createProducer(topic).send(scheduled);
+        expect(subscriber, "scheduled");
+        await().atMost(DEADLINE).until(() -> node.process().log().contains("[" + name + "]"));
     }
 
     @Test

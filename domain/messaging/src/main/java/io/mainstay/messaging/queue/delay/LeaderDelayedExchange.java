@@ -54,13 +54,14 @@ final class LeaderDelayedExchange {
     /// The delay before a failed publish or proposal is retried.
     static final long RETRY_BACKOFF_MS = 100;
 
-    private static final long FULL_QUEUE_BACKOFF_MS = 500;
     private static final long WARNING_INTERVAL_MS = 60_000;
+    private static final int MAX_LOGGED_QUEUES = 10;
 
     private final DelayedExchangeContext context;
     private final DelayedExchangeManager manager;
     private final QueueSession session;
     private final QueueView view;
+    private final FullQueueBacklog backlog;
     private @Nullable DelayedExchangeState state;
     private long duplicatesBaseline;
 
@@ -79,6 +80,7 @@ final class LeaderDelayedExchange {
     private int routedKeyCount;
     private long nextDueMs = Long.MAX_VALUE;
     private long nextWarningMs;
+    private long nextMissWarningMs;
 
     private record ReadRequest(DelayedMessage message, long[] chunks) {}
 
@@ -91,6 +93,7 @@ final class LeaderDelayedExchange {
         this.manager = manager;
         this.session = context.openPublishSession();
         this.view = view;
+        this.backlog = new FullQueueBacklog(context, () -> manager.markDirty(this));
     }
 
     QueueView view() {
@@ -113,6 +116,7 @@ final class LeaderDelayedExchange {
     void close() {
         closed = true;
         state = null;
+        backlog.close();
     }
 
     boolean isDrained() {
@@ -171,6 +175,7 @@ final class LeaderDelayedExchange {
         waiting.forEach(
                 message -> {
                     if (inFlight.containsKey(message.address())
+                            || backlog.contains(message)
                             || unreadable.contains(message.address())) {
                         return true;
                     }
@@ -283,8 +288,7 @@ final class LeaderDelayedExchange {
 
     private Set<QueueView> targets(StoredMessage message, MessageProperties properties) {
         FieldTable headers = properties.headers();
-        String source =
-                view.name().equals(ScheduledDelivery.EXCHANGE) ? message.exchange() : view.name();
+        String source = isScheduler() ? message.exchange() : view.name();
         Set<QueueView> targets = new LinkedHashSet<>();
         VhostView vhost = context.topology().vhost(view.vhost());
         ExchangeView exchange = vhost == null ? null : vhost.exchange(source);
@@ -321,9 +325,11 @@ final class LeaderDelayedExchange {
         if (outcome == PublishOutcome.FAILED) {
             retryAfter(RETRY_BACKOFF_MS, message);
         } else if (outcome == PublishOutcome.REJECTED && waitsForSpace(message, targets)) {
-            reportFull(targets.iterator().next());
-            retryAfter(FULL_QUEUE_BACKOFF_MS, message);
+            waitForSpace(message, targets.iterator().next());
         } else {
+            if (outcome == PublishOutcome.REJECTED && isScheduler()) {
+                reportMissed(targets);
+            }
             // Do not retry if a full queue rejected the message: the other queues have stored it.
             markRouted(message);
         }
@@ -332,18 +338,49 @@ final class LeaderDelayedExchange {
     /// Returns whether this is a scheduled message that no queue has, and that its queue can ever hold.
     private boolean waitsForSpace(DelayedMessage message, Set<QueueView> targets) {
         QueueSettings limits = targets.iterator().next().settings();
-        return view.name().equals(ScheduledDelivery.EXCHANGE)
+        return isScheduler()
                 && targets.size() == 1
                 && limits.overflow() == QueueSettings.Overflow.REJECT_PUBLISH
                 && limits.maxLength() != 0
                 && (limits.maxBytes() < 0 || message.bodyBytes() <= limits.maxBytes());
     }
 
+    private boolean isScheduler() {
+        return view.name().equals(ScheduledDelivery.EXCHANGE);
+    }
+
+    private void waitForSpace(DelayedMessage message, QueueView queue) {
+        reportFull(queue);
+        if (backlog.park(message, queue.id())) {
+            removeInFlight(message.address());
+            manager.markDirty(this);
+        } else {
+            retryAfter(FullQueueBacklog.BACKOFF_MS, message);
+        }
+    }
+
+    private void reportMissed(Set<QueueView> targets) {
+        if (context.nowMs() >= nextMissWarningMs) {
+            nextMissWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
+            LOG.warn(
+                    "A full queue missed a scheduled message in vhost '{}'. Targets that reject publishes when full: {}",
+                    view.vhost(),
+                    targets.stream()
+                            .filter(
+                                    queue ->
+                                            queue.settings().overflow()
+                                                    != QueueSettings.Overflow.DROP_HEAD)
+                            .map(QueueView::name)
+                            .limit(MAX_LOGGED_QUEUES)
+                            .toList());
+        }
+    }
+
     private void reportFull(QueueView queue) {
         if (context.nowMs() >= nextWarningMs) {
             nextWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
             LOG.warn(
-                    "Scheduled messages are waiting for space in queue '{}' in vhost '{}', and may delay those of other queues",
+                    "Scheduled messages are waiting for space in queue '{}' in vhost '{}'",
                     queue.name(),
                     queue.vhost());
         }
@@ -360,6 +397,7 @@ final class LeaderDelayedExchange {
     }
 
     private void markRouted(DelayedMessage message) {
+        backlog.onRouted(message);
         if (routedKeyCount == routedKeys.length) {
             routedKeys = Arrays.copyOf(routedKeys, routedKeyCount * 2);
         }
