@@ -68,6 +68,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import javax.net.SocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -357,6 +358,7 @@ class LoginWithoutPasswordTest {
             assertThat(redis.call("SET a b")).isEqualTo("+OK");
 
             stomp.connect("").call("SEND|destination:/topic/a");
+            assertOnlyProgramsLogInOverWebSocket(secure);
 
             revoke.run();
 
@@ -587,5 +589,16 @@ class LoginWithoutPasswordTest {
         node.api(SHOP, "PUT /users/shop/password", "{'current':'mistyped'}", 403);
 
         assertThat(failures("http")).isEqualTo(before + 1);
+    }
+
+    private static void assertOnlyProgramsLogInOverWebSocket(boolean secure) throws Exception {
+        SocketFactory sockets = secure ? tls.getSocketFactory() : SocketFactory.getDefault();
+        for (String origin : List.of("", "|Origin: http://localhost:3000")) {
+            try (var client =
+                    new RawStompClient(sockets.createSocket("127.0.0.1", node.port("stomp-ws")))) {
+                assertThat(client.tryWebSocketConnect(origin, ""))
+                        .isEqualTo(origin.isEmpty() ? "CONNECTED" : "ERROR");
+            }
+        }
     }
 }

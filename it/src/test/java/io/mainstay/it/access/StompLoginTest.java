@@ -107,4 +107,14 @@ class StompLoginTest {
             }
         }
     }
+
+    @Test
+    void webPageLogsInWithAPassword() throws Exception {
+        try (RawStompClient page = new RawStompClient(node.port("stomp-ws"))) {
+            assertThat(
+                            page.tryWebSocketConnect(
+                                    "|Origin: http://localhost:3000", login(SecuredNode.ROOT)))
+                    .isEqualTo("CONNECTED");
+        }
+    }
 }

@@ -53,6 +53,29 @@ public final class RawStompClient implements AutoCloseable {
         return read();
     }
 
+    /// Upgrades to WebSocket, sends CONNECT, and returns the command of the response.
+    ///
+    /// @param httpHeaders each preceded by `|`, like `headers`
+    public String tryWebSocketConnect(String httpHeaders, String headers) throws IOException {
+        write(
+                ("GET /ws HTTP/1.1|Host: localhost:1|Upgrade: websocket|Connection: Upgrade|Sec-WebSocket-Version: 13|Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=="
+                                + httpHeaders
+                                + "||")
+                        .replace("|", "\r\n")
+                        .getBytes(UTF_8));
+        String line = readUntil('\n');
+        assertThat(line).startsWith("HTTP/1.1 101");
+        while (!line.isBlank()) {
+            line = readUntil('\n');
+        }
+        String head = "CONNECT" + headers;
+        // The header of a short text frame whose mask is zero.
+        write(new byte[] {(byte) 0x81, (byte) (0x80 | (head.length() + 3)), 0, 0, 0, 0});
+        write(head, "");
+        skip(in.readNBytes(2)[1] == 126 ? 2 : 0);
+        return readUntil('\n');
+    }
+
     public void write(String head, String body) throws IOException {
         write((head.replace('|', '\n') + "\n\n" + body + "\0").getBytes(UTF_8));
     }

@@ -47,7 +47,11 @@ class StompTest extends StompCases {
 
     @BeforeAll
     static void start(@TempDir Path home) {
-        node = NodeProcess.start(home, "amqp.message-max-bytes=1MiB");
+        node =
+                NodeProcess.start(
+                        home,
+                        "amqp.message-max-bytes=1MiB",
+                        "stomp-ws.allowed-origins=*,https://app.example,http://localhost:3000");
     }
 
     @AfterAll
@@ -408,5 +412,22 @@ class StompTest extends StompCases {
                                         line ->
                                                 line.matches(
                                                         "mainstay_stomp_subscriptions\\S* 0(\\.0)?")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Origin: http://localhost:1, CONNECTED",
+        "Origin: http://localhost:3000, CONNECTED",
+        "Origin: http://localhost:4000, ERROR",
+        "Origin: http://localhost:1|User-Agent: Mozilla/5.0, ERROR",
+        "Origin: https://app.example, ERROR",
+        "Origin: null, ERROR",
+        "X-Forwarded-For: 192.0.2.1, ERROR"
+    })
+    void webPagesAndProxiedClientsAreNotGuests(String header, String response) throws Exception {
+        try (RawStompClient client = new RawStompClient(webSocketPort())) {
+            assertThat(client.tryWebSocketConnect("|" + header, "|login:guest|passcode:guest"))
+                    .isEqualTo(response);
+        }
     }
 }

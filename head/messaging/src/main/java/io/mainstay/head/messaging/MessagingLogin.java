@@ -39,6 +39,9 @@ public final class MessagingLogin {
     private final boolean loopback;
     private final ClientLogin client;
 
+    /// Whether the address is that of a browser or a proxy, and so grants nothing.
+    private final boolean indirect;
+
     /// @param loopbackUsers users that may connect from localhost only
     /// @param loopback whether the client connects from localhost
     public MessagingLogin(
@@ -46,10 +49,25 @@ public final class MessagingLogin {
             Set<String> loopbackUsers,
             boolean loopback,
             ClientLogin client) {
+        this(authenticator, loopbackUsers, loopback, client, false);
+    }
+
+    private MessagingLogin(
+            Authenticator authenticator,
+            Set<String> loopbackUsers,
+            boolean loopback,
+            ClientLogin client,
+            boolean indirect) {
+        this.indirect = indirect;
         this.authenticator = authenticator;
         this.loopbackUsers = loopbackUsers;
         this.loopback = loopback;
         this.client = client;
+    }
+
+    /// Returns a login that neither counts as local nor matches a network rule.
+    MessagingLogin ignoringAddress() {
+        return new MessagingLogin(authenticator, loopbackUsers, false, client, true);
     }
 
     /// Logs in a client that sends no credentials: by its certificate or a network rule, and as guest while no users exist.
@@ -57,6 +75,7 @@ public final class MessagingLogin {
         if (!authenticator.isRequired()) {
             authenticate(DEFAULT_CREDENTIALS, done);
         } else if (client.implicitUser() instanceof Principal user
+                && (!indirect || user.networkClient() == null)
                 && (loopback || !loopbackUsers.contains(user.name()))) {
             done.accept(new Outcome.Granted(user));
         } else {
@@ -70,7 +89,8 @@ public final class MessagingLogin {
         boolean isLocalOnly =
                 !loopback && (loopbackUsers.contains(name) || !authenticator.isRequired());
         boolean isDefault = credentials.equals(DEFAULT_CREDENTIALS);
-        Principal admitted = isDefault && authenticator.isRequired() ? client.networkUser() : null;
+        Principal admitted =
+                isDefault && !indirect && authenticator.isRequired() ? client.networkUser() : null;
         if (admitted != null && isLocalOnly) {
             done.accept(new Outcome.Granted(admitted));
         } else if (admitted != null) {
@@ -82,7 +102,11 @@ public final class MessagingLogin {
                                             ? new Outcome.Granted(admitted)
                                             : toOutcome(verdict)));
         } else if (isLocalOnly) {
-            reject(name + " may connect from localhost only", done);
+            reject(
+                    name
+                            + " may connect from localhost only"
+                            + (indirect ? ", and not from a web page or through a proxy" : ""),
+                    done);
         } else if (authenticator.isRequired()) {
             client.authenticate(credentials, verdict -> done.accept(toOutcome(verdict)));
         } else if (isDefault) {

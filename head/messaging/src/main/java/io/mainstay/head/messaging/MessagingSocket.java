@@ -6,6 +6,7 @@ import io.mainstay.common.Check;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.tcp.SocketTrust;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.client.BrokerClient;
@@ -30,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+
+import javax.net.ssl.SSLSession;
 
 /// The connection of a protocol that translates frames to a [BrokerClient]. It hands frames to the subclass in order, batches writes, and pauses reads for backpressure. Confined to the event loop.
 ///
@@ -171,10 +174,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     /// Whether the client has presented a certificate that can log it in.
     public final boolean hasCertificate() {
-        return new ClientLogin(
-                        listener.authenticator(),
-                        channel().remoteAddress(),
-                        TcpServer.tlsSession(channel()))
+        return new ClientLogin(listener.authenticator(), channel().remoteAddress(), trustedTls())
                 .hasCertificate();
     }
 
@@ -189,8 +189,10 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     public final CompletableFuture<Principal> login(@Nullable AuthCredentials credentials) {
         CompletableFuture<Principal> result = new CompletableFuture<>();
-        MessagingLogin login =
-                listener.newLogin(channel().remoteAddress(), TcpServer.tlsSession(channel()));
+        MessagingLogin login = listener.newLogin(channel().remoteAddress(), trustedTls());
+        if (SocketTrust.of(channel()) != SocketTrust.ADDRESS_AND_CERTIFICATE) {
+            login = login.ignoringAddress();
+        }
         Consumer<MessagingLogin.Outcome> done = outcome -> execute(() -> onLogin(outcome, result));
         if (credentials == null) {
             mechanism = hasCertificate() ? "EXTERNAL" : "ANONYMOUS";
@@ -200,6 +202,12 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             login.authenticate(credentials, done);
         }
         return result;
+    }
+
+    private @Nullable SSLSession trustedTls() {
+        return SocketTrust.of(channel()) == SocketTrust.NONE
+                ? null
+                : TcpServer.tlsSession(channel());
     }
 
     private void onLogin(MessagingLogin.Outcome outcome, CompletableFuture<Principal> result) {

@@ -101,6 +101,7 @@ final class WebSocketConnection extends ChannelDuplexHandler implements TcpConne
                         .filter(requested::contains)
                         .findFirst()
                         .orElse(null);
+        SocketTrust trust = endpoint.trustOf(headers);
         if (request.decoderResult().isFailure()) {
             reject(context, HttpResponseStatus.BAD_REQUEST, "Malformed HTTP request");
         } else if (!endpoint.paths().contains(new QueryStringDecoder(request.uri()).rawPath())) {
@@ -113,8 +114,13 @@ final class WebSocketConnection extends ChannelDuplexHandler implements TcpConne
                     context,
                     HttpResponseStatus.UPGRADE_REQUIRED,
                     "This port requires WebSocket version 13");
-        } else if (!endpoint.isAllowed(
-                headers.get(HttpHeaderNames.ORIGIN), headers.get(HttpHeaderNames.HOST, ""))) {
+        } else if (trust == null) {
+            // A browser does not show the response to the page's developer.
+            LOG.info(
+                    "Rejected WebSocket client {}: origin '{}' is not in the allowed-origins setting of {}",
+                    context.channel().remoteAddress(),
+                    "%.200s".formatted(headers.get(HttpHeaderNames.ORIGIN)),
+                    context.channel().localAddress());
             reject(
                     context,
                     HttpResponseStatus.FORBIDDEN,
@@ -126,6 +132,7 @@ final class WebSocketConnection extends ChannelDuplexHandler implements TcpConne
                     HttpResponseStatus.BAD_REQUEST,
                     "Unknown subprotocol, allowed: " + endpoint.subprotocols());
         } else {
+            context.channel().attr(SocketTrust.KEY).set(trust);
             upgrade(context, request, subprotocol);
         }
     }

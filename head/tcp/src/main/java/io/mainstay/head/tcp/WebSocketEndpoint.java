@@ -1,6 +1,8 @@
 package io.mainstay.head.tcp;
 
 import io.mainstay.common.setting.Setting;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
@@ -37,19 +39,33 @@ public record WebSocketEndpoint(
         return new WebSocketConnection(this, protocol);
     }
 
-    /// Whether a page may connect. A browser would lend any page its address and its client certificate, both of which can log in.
-    ///
-    /// @param host the `Host` header. Some libraries send it as their origin. Under DNS rebinding a hostile page does the same, so a name is trusted only with HTTPS
-    boolean isAllowed(@Nullable String origin, String host) {
-        if (origin == null
-                || LOOPBACK_ORIGIN.matcher(origin).matches()
-                || allowedOrigins.stream()
-                        .anyMatch(each -> each.equals("*") || each.equalsIgnoreCase(origin))) {
-            return true;
+    /// Returns the trust in an upgrade request, or `null` if its origin may not connect.
+    @Nullable SocketTrust trustOf(HttpHeaders headers) {
+        SocketTrust program =
+                headers.contains("Forwarded") || headers.contains("X-Forwarded-For")
+                        ? SocketTrust.CERTIFICATE
+                        : SocketTrust.ADDRESS_AND_CERTIFICATE;
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        if (origin == null) {
+            return program;
         }
+        boolean isLocal = LOOPBACK_ORIGIN.matcher(origin).matches();
+        boolean isOwn = isOwnOrigin(origin, isLocal, headers.get(HttpHeaderNames.HOST, ""));
+        if (isOwn && !headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")) {
+            return program;
+        }
+        if (allowedOrigins.stream().anyMatch(origin::equalsIgnoreCase)) {
+            return isLocal ? program : SocketTrust.CERTIFICATE;
+        }
+        return isLocal || isOwn || allowedOrigins.contains("*") ? SocketTrust.NONE : null;
+    }
+
+    /// Some libraries send the `Host` header as their origin. Under DNS rebinding a hostile page
+    /// does the same, so a name other than localhost counts only with HTTPS.
+    private static boolean isOwnOrigin(String origin, boolean isLocal, String host) {
         boolean isAddress =
                 NetUtil.createByteArrayFromIpAddressString(host.replaceFirst(":\\d+$", "")) != null;
         return origin.equalsIgnoreCase("https://" + host)
-                || (isAddress && origin.equalsIgnoreCase("http://" + host));
+                || ((isAddress || isLocal) && origin.equalsIgnoreCase("http://" + host));
     }
 }
