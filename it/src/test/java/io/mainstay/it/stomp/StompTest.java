@@ -28,8 +28,11 @@ import java.io.EOFException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -428,6 +431,38 @@ class StompTest extends StompCases {
         try (RawStompClient client = new RawStompClient(webSocketPort())) {
             assertThat(client.tryWebSocketConnect("|" + header, "|login:guest|passcode:guest"))
                     .isEqualTo(response);
+        }
+    }
+
+    @Test
+    void globalMetricsCountByProtocol() throws Exception {
+        RawStompClient client = connect();
+        client.call("SUBSCRIBE|id:1|destination:counted|ack:client|x-queue-type:quorum");
+        client.call("SEND|destination:counted");
+        client.call("ACK|id:" + client.message().header("ack"));
+        String quorum = ",queue_type=\"rabbit_quorum_queue\"} ";
+        assertThat(rabbitMetrics())
+                .contains(
+                        "delivered_total{protocol=\"stomp\"" + quorum + 1,
+                        "acknowledged_total{protocol=\"stomp\"" + quorum + 1,
+                        "delivered_total{protocol=\"amqp091\"" + quorum + 0)
+                .containsPattern("received_total\\{protocol=\"stomp\"} [1-9]")
+                .containsPattern("global_consumers\\{protocol=\"stomp\"} [1-9]");
+    }
+
+    private static String rabbitMetrics() throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "http://127.0.0.1:" + node.managementPort() + "/metrics"))
+                        .header(
+                                "Authorization",
+                                "Basic "
+                                        + Base64.getEncoder()
+                                                .encodeToString("guest:guest".getBytes(UTF_8)))
+                        .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
     }
 }

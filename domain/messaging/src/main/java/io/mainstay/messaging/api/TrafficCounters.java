@@ -1,9 +1,11 @@
 package io.mainstay.messaging.api;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /// Counts client traffic since the process started, for monitoring. The protocol listeners update
 /// these counters; queues have their own, see [QueueStats]. Callers on a hot path accumulate
@@ -45,8 +47,10 @@ public final class TrafficCounters {
     }
 
     private final LongAdder[] counts = newAdders(Counter.values().length);
-    private final LongAdder[] sizes = newAdders(SIZE_BUCKET_BOUNDS.length + 1);
-    private final LongAdder bytes = new LongAdder();
+    private final List<ProtocolCounters> protocols =
+            Stream.generate(ProtocolCounters::new)
+                    .limit(MessagingProtocol.values().length)
+                    .toList();
     private final Map<String, Map<String, ExchangeCounters>> exchanges = new ConcurrentHashMap<>();
     private final LongAdder trackedExchanges = new LongAdder();
     private long pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -72,7 +76,7 @@ public final class TrafficCounters {
         }
     }
 
-    private static LongAdder[] newAdders(int count) {
+    static LongAdder[] newAdders(int count) {
         LongAdder[] adders = new LongAdder[count];
         for (int i = 0; i < count; i++) {
             adders[i] = new LongAdder();
@@ -88,26 +92,32 @@ public final class TrafficCounters {
         add(count, 1);
     }
 
+    public ProtocolCounters of(MessagingProtocol protocol) {
+        return protocols.get(protocol.ordinal());
+    }
+
+    /// Returns the total of all protocols.
     public long get(Counter count) {
-        return counts[count.ordinal()].sum();
+        return counts[count.ordinal()].sum()
+                + protocols.stream().mapToLong(each -> each.get(count)).sum();
     }
 
     /// Records one message that was not published through a channel.
     ///
     /// @param queues the number of queues that it was routed to
     public void recordPublish(String vhost, String exchange, int bodyBytes, int queues) {
-        increment(Counter.RECEIVED);
-        sizes[sizeBucket(bodyBytes)].increment();
-        bytes.add(bodyBytes);
+        ProtocolCounters protocol = of(MessagingProtocol.AMQP091);
+        protocol.add(Counter.RECEIVED, 1);
+        protocol.addSize(bodyBytes);
         exchange(vhost, exchange).add(1, queues);
         if (queues == 0) {
-            increment(Counter.DROPPED);
+            protocol.add(Counter.DROPPED, 1);
         } else {
-            add(Counter.ROUTED, queues);
+            protocol.add(Counter.ROUTED, queues);
         }
     }
 
-    /// Returns the histogram bucket for a body size, for [#addSizes].
+    /// Returns the histogram bucket for a body size, for [ProtocolCounters#addSizes].
     public static int sizeBucket(long bodyBytes) {
         int index = 0;
         while (index < SIZE_BUCKET_BOUNDS.length && bodyBytes > SIZE_BUCKET_BOUNDS[index]) {
@@ -125,27 +135,6 @@ public final class TrafficCounters {
         return bucket == SIZE_BUCKET_BOUNDS.length
                 ? Double.POSITIVE_INFINITY
                 : SIZE_BUCKET_BOUNDS[bucket];
-    }
-
-    /// @param delta the number of messages in each bucket
-    /// @param bodyBytes their total body size
-    public void addSizes(int[] delta, long bodyBytes) {
-        for (int i = 0; i < delta.length; i++) {
-            if (delta[i] > 0) {
-                sizes[i].add(delta[i]);
-            }
-        }
-        bytes.add(bodyBytes);
-    }
-
-    /// Returns the number of received messages in a size bucket.
-    public long messagesInBucket(int bucket) {
-        return sizes[bucket].sum();
-    }
-
-    /// Returns the total body size of all received messages.
-    public long bytes() {
-        return bytes.sum();
     }
 
     /// Returns the counters of an exchange. They continue if the exchange is deleted and declared

@@ -2,6 +2,7 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.ProtocolCounters;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueView;
@@ -32,6 +33,7 @@ public final class BrokerClient {
 
     final MessagingClient<ClientException> core;
     final ClientTransport transport;
+    private final ProtocolCounters counters;
 
     /// Replaced on each change, because management threads read it.
     private volatile List<ClientConsumer> consumers = List.of();
@@ -59,6 +61,7 @@ public final class BrokerClient {
                     "this protocol is available once all nodes are upgraded: run 'mainstay cluster finalize'");
         }
         this.transport = transport;
+        this.counters = services.messaging().traffic().of(transport.protocol());
         this.core =
                 new MessagingClient<>(
                         services,
@@ -87,6 +90,10 @@ public final class BrokerClient {
 
     public Messaging messaging() {
         return core.services().messaging();
+    }
+
+    public ProtocolCounters counters() {
+        return counters;
     }
 
     public Executor eventLoop() {

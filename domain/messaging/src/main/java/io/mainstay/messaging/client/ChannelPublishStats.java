@@ -1,5 +1,7 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.messaging.api.MessagingProtocol;
+import io.mainstay.messaging.api.ProtocolCounters;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
 
@@ -8,6 +10,7 @@ import io.mainstay.messaging.api.TrafficCounters.Counter;
 public final class ChannelPublishStats {
 
     private final TrafficCounters traffic;
+    private final ProtocolCounters counters;
     private final String vhost;
     private final int[] sizes = new int[TrafficCounters.sizeBucketCount()];
     private long bytes;
@@ -23,7 +26,8 @@ public final class ChannelPublishStats {
     private long in;
     private long out;
 
-    public ChannelPublishStats(TrafficCounters traffic, String vhost) {
+    public ChannelPublishStats(TrafficCounters traffic, MessagingProtocol protocol, String vhost) {
+        this.counters = traffic.of(protocol);
         this.traffic = traffic;
         this.vhost = vhost;
         this.exchangeStats = traffic.exchange(vhost, exchange);
@@ -47,7 +51,7 @@ public final class ChannelPublishStats {
 
     /// Records a message that was routed to no queue.
     public void recordUnroutable(boolean returned) {
-        traffic.increment(returned ? Counter.RETURNED : Counter.DROPPED);
+        counters.add(returned ? Counter.RETURNED : Counter.DROPPED, 1);
     }
 
     public void recordConfirmed() {
@@ -73,20 +77,20 @@ public final class ChannelPublishStats {
     public void flush() {
         flushExchange();
         if (received > 0) {
-            traffic.add(Counter.RECEIVED, received);
-            traffic.add(Counter.RECEIVED_CONFIRM, toConfirm);
-            traffic.addSizes(sizes, bytes);
+            counters.add(Counter.RECEIVED, received);
+            counters.add(Counter.RECEIVED_CONFIRM, toConfirm);
+            counters.addSizes(sizes, bytes);
             java.util.Arrays.fill(sizes, 0);
             received = 0;
             toConfirm = 0;
             bytes = 0;
         }
         if (routed > 0) {
-            traffic.add(Counter.ROUTED, routed);
+            counters.add(Counter.ROUTED, routed);
             routed = 0;
         }
         if (confirmed > 0) {
-            traffic.add(Counter.CONFIRMED, confirmed);
+            counters.add(Counter.CONFIRMED, confirmed);
             confirmed = 0;
         }
     }

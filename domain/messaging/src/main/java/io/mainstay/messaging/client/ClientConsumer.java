@@ -152,6 +152,7 @@ public final class ClientConsumer {
         }
         if (settlement == Settlement.ACK) {
             client.acked.add(1);
+            client.counters().recordAcks(queue, 1);
         }
         if (client.window().onSettled(1)) {
             client.wakeConsumers();
@@ -267,6 +268,7 @@ public final class ClientConsumer {
             }
             unacked.set(table.count());
             client.delivered.add(1);
+            client.counters().recordDelivery(queue, delivery, spec.autoAck());
             client.transport.onDelivered(queue);
             if (spans != null) {
                 spans.onDelivered(queue, delivery, "deliver", tag, spec.autoAck());

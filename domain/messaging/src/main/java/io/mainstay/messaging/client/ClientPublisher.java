@@ -54,7 +54,11 @@ public final class ClientPublisher {
     ClientPublisher(BrokerClient client) {
         this.client = client;
         this.rules = client.core.newPublishRules();
-        this.stats = new ChannelPublishStats(client.messaging().traffic(), client.vhostName());
+        this.stats =
+                new ChannelPublishStats(
+                        client.messaging().traffic(),
+                        client.transport.protocol(),
+                        client.vhostName());
         MessageSpanFactory tracer = client.messaging().tracer();
         this.spans = tracer == null ? null : new PublishSpans(tracer, client.vhostName());
     }

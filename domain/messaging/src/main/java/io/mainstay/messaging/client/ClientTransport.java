@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueView;
 
 import java.util.concurrent.Executor;
@@ -7,6 +8,8 @@ import java.util.concurrent.Executor;
 /// The socket of a [BrokerClient]. Called on the event loop, except for [#eventLoop].
 public interface ClientTransport {
     Executor eventLoop();
+
+    MessagingProtocol protocol();
 
     /// Makes sure that [BrokerClient#flush] is called soon, and that written frames are sent.
     void scheduleFlush();

@@ -2,7 +2,9 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.api.ProtocolCounters;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
@@ -25,6 +27,10 @@ import java.util.function.Consumer;
 ///
 /// @param name the client's name, for logs
 public record RequestClient(Messaging messaging, Executor eventLoop, String name) {
+
+    private ProtocolCounters counters() {
+        return messaging.traffic().of(MessagingProtocol.AMQP091);
+    }
 
     private QueueSession open() {
         return messaging.openSession(eventLoop, name);
@@ -83,11 +89,12 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
     /// Fetches messages one at a time. All stay unacked until the last one is fetched, because a
     /// requeued message would be fetched again.
     public void fetch(QueueView queue, Settlement settlement, FetchListener listener) {
-        new Fetch(open(), queue, settlement, listener, new ArrayList<>()).next();
+        new Fetch(open(), counters(), queue, settlement, listener, new ArrayList<>()).next();
     }
 
     private record Fetch(
             QueueSession session,
+            ProtocolCounters counters,
             QueueView queue,
             Settlement settlement,
             FetchListener listener,
@@ -101,6 +108,7 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
         }
 
         private void onOutcome(GetOutcome outcome) {
+            counters.recordGet(queue, outcome, false);
             switch (outcome) {
                 case GetOutcome.Fetched fetched -> {
                     unacked.add(fetched.delivery().sequence());
@@ -116,6 +124,9 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
         }
 
         private void finish() {
+            if (settlement == Settlement.ACK) {
+                counters.recordAcks(queue, unacked.size());
+            }
             unacked.forEach(sequence -> session.settleFetched(queue, sequence, settlement));
             session.close();
             listener.onCompleted();
@@ -125,7 +136,8 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
     /// Fetches one message and acks it at once.
     public void take(QueueView queue, Consumer<GetOutcome> done) {
         QueueSession session = open();
-        session.get(queue, true, closing(session, done));
+        Consumer<GetOutcome> count = outcome -> counters().recordGet(queue, outcome, true);
+        session.get(queue, true, closing(session, count.andThen(done)));
     }
 
     /// See [QueueSession#peek].

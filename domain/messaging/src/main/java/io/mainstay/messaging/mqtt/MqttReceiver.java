@@ -170,7 +170,7 @@ public final class MqttReceiver {
             bytes += next.message.weight();
             try {
                 session.authorize(next.message);
-                session.client.messaging().traffic().increment(TrafficCounters.Counter.RECEIVED);
+                session.client.counters().add(TrafficCounters.Counter.RECEIVED, 1);
                 batch.add(next);
             } catch (ClientException refused) {
                 refuse(next.ack, refused);

@@ -319,6 +319,7 @@ final class MqttSubscriptions implements FanoutListener {
                 && !isAlsoQueued(message.topic())) {
             List<StoredSubscription> matches = matchesOf(message);
             if (!matches.isEmpty()) {
+                session.client.counters().recordFanoutDelivery();
                 session.sender().addFromFanout(PendingDelivery.of(message, matches, false));
             }
         }

@@ -29,15 +29,13 @@ public final class MessagingTotals {
     private static final long MIN_RATE_WINDOW_NANOS = 500_000_000L;
 
     /// @param queues the number of queues
-    /// @param byType the counters by queue type; a type without queues may be absent
     public record Totals(
             long queues,
             long ready,
             long unacked,
             long bytes,
             long consumers,
-            MessageCounts counts,
-            Map<QueueView.Type, MessageCounts> byType) {}
+            MessageCounts counts) {}
 
     private record Sample(
             long nanos,
@@ -83,8 +81,7 @@ public final class MessagingTotals {
                         unacked,
                         bytes,
                         consumers,
-                        counts.values().stream().reduce(MessageCounts.NONE, MessageCounts::plus),
-                        counts);
+                        counts.values().stream().reduce(MessageCounts.NONE, MessageCounts::plus));
         Map<TrafficCounters.Counter, Long> traffic = new EnumMap<>(TrafficCounters.Counter.class);
         for (TrafficCounters.Counter count : TrafficCounters.Counter.values()) {
             traffic.put(count, messaging.traffic().get(count));

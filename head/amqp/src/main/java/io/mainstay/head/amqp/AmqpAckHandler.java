@@ -5,6 +5,8 @@ import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.MessagingProtocol;
+import io.mainstay.messaging.api.ProtocolCounters;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.DeliverySpans;
@@ -26,6 +28,7 @@ final class AmqpAckHandler {
 
     private final AmqpChannel channel;
     private final TransactionMethods transactions;
+    final ProtocolCounters counters;
     private final UnackedDeliveryTable table = new UnackedDeliveryTable();
     private final SingleWriterCounter unacked = new SingleWriterCounter();
     private final SingleWriterCounter acked = new SingleWriterCounter();
@@ -45,6 +48,8 @@ final class AmqpAckHandler {
     AmqpAckHandler(AmqpChannel channel, TransactionMethods transactions) {
         this.channel = channel;
         this.transactions = transactions;
+        this.counters =
+                channel.connection().shared().messaging().traffic().of(MessagingProtocol.AMQP091);
         MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
         this.spans = traces == null ? null : new DeliverySpans(traces);
     }
@@ -60,8 +65,15 @@ final class AmqpAckHandler {
         }
     }
 
-    /// Ends the span of a delivery whose transactional settlement was committed.
-    void traceCommittedSettlement(long tag, Settlement settlement) {
+    /// Counts a settlement that has taken effect, and ends the delivery's span.
+    void recordSettlement(long tag, Object source, Settlement settlement) {
+        if (settlement == Settlement.ACK) {
+            counters.recordAcks(
+                    source instanceof ChannelConsumer consumer
+                            ? consumer.queue()
+                            : (QueueView) source,
+                    1);
+        }
         if (spans != null) {
             spans.onSettled(tag, settlement);
         }
@@ -139,9 +151,7 @@ final class AmqpAckHandler {
                 tag,
                 multiple,
                 (removedTag, source, sequence) -> {
-                    if (spans != null) {
-                        spans.onSettled(removedTag, settlement);
-                    }
+                    recordSettlement(removedTag, source, settlement);
                     addToBatch(source, sequence, settlement);
                 });
         unacked.set(table.count());

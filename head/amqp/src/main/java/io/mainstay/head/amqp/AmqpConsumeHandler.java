@@ -217,6 +217,7 @@ final class AmqpConsumeHandler {
 
     private void sendGetResponse(QueueView queue, boolean autoAck, GetOutcome outcome)
             throws AmqpException {
+        ackHandler.counters.recordGet(queue, outcome, autoAck);
         switch (outcome) {
             case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 StoredMessage message = delivery.message();

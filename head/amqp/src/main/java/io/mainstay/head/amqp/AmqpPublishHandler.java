@@ -7,6 +7,7 @@ import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
@@ -59,6 +60,7 @@ final class AmqpPublishHandler implements PublishListener {
         this.stats =
                 new ChannelPublishStats(
                         channel.connection().shared().messaging().traffic(),
+                        MessagingProtocol.AMQP091,
                         channel.connection().peer().vhost());
         MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
         this.spans =

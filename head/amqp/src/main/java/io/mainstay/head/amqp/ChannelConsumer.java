@@ -167,6 +167,7 @@ final class ChannelConsumer implements DeliveryListener {
         }
         lastServedAt = consumeHandler.countDelivery();
         channel.connection().traffic().flow(FlowKind.QUEUE_READ, queue.name()).add(1);
+        ackHandler.counters.recordDelivery(queue, delivery, options.autoAck());
         ackHandler.traceDelivery(queue, delivery, "deliver", tag, options.autoAck());
         channel.out()
                 .basicDeliver(

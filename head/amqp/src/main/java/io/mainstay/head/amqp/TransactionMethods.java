@@ -154,7 +154,7 @@ final class TransactionMethods {
         Set<ChannelConsumer> affectedConsumers = new LinkedHashSet<>();
         for (BufferedSettlement buffered : settlements) {
             Check.present(ackHandler, "not wired")
-                    .traceCommittedSettlement(buffered.tag(), buffered.settlement());
+                    .recordSettlement(buffered.tag(), buffered.source(), buffered.settlement());
             if (buffered.source() instanceof ChannelConsumer consumer) {
                 consumer.onSettledByTransaction();
                 affectedConsumers.add(consumer);

@@ -7,6 +7,7 @@ import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientDetails;
@@ -210,5 +211,10 @@ final class ListedConnection implements ClientConnection, ClientTransport {
     @Override
     public void onDelivered(QueueView queue) {
         socket.traffic().flow(FlowKind.QUEUE_READ, queue.name()).add(1);
+    }
+
+    @Override
+    public MessagingProtocol protocol() {
+        return MessagingProtocol.of(details.protocol());
     }
 }

@@ -1,12 +1,14 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.messaging.api.MessageCounts;
+import io.mainstay.messaging.api.MessagingProtocol;
+import io.mainstay.messaging.api.ProtocolCounters;
+import io.mainstay.messaging.api.ProtocolCounters.ConsumerEvent;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
-import io.mainstay.messaging.service.MessagingTotals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /// Writes RabbitMQ's `rabbitmq_global_…` metrics by protocol and queue type, and the churn counters
@@ -14,12 +16,11 @@ import java.util.function.ToLongFunction;
 final class RabbitGlobalMetrics {
 
     private static final String PREFIX = "rabbitmq_global_messages_";
-    private static final String PROTOCOL = RabbitMetricsWriter.labels("protocol", "amqp091");
 
     /// @param name the part between the prefix and `_total`
     private record PublishMetric(String name, Counter count, String help) {}
 
-    private record DeliveryMetric(String name, ToLongFunction<MessageCounts> count, String help) {}
+    private record DeliveryMetric(String name, List<ConsumerEvent> events, String help) {}
 
     private static final List<PublishMetric> PUBLISH_METRICS =
             List.of(
@@ -48,35 +49,39 @@ final class RabbitGlobalMetrics {
             List.of(
                     new DeliveryMetric(
                             "delivered",
-                            MessageCounts::delivered,
+                            List.of(
+                                    ConsumerEvent.CONSUME_MANUAL_ACK,
+                                    ConsumerEvent.CONSUME_AUTO_ACK,
+                                    ConsumerEvent.GET_MANUAL_ACK,
+                                    ConsumerEvent.GET_AUTO_ACK),
                             "Messages delivered to consumers"),
                     new DeliveryMetric(
                             "delivered_consume_manual_ack",
-                            MessageCounts::deliveredWithManualAck,
+                            List.of(ConsumerEvent.CONSUME_MANUAL_ACK),
                             "Messages delivered to consumers in manual acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_consume_auto_ack",
-                            MessageCounts::deliveredNoAck,
+                            List.of(ConsumerEvent.CONSUME_AUTO_ACK),
                             "Messages delivered to consumers in automatic acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_get_manual_ack",
-                            MessageCounts::got,
+                            List.of(ConsumerEvent.GET_MANUAL_ACK),
                             "Messages fetched with basic.get in manual acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_get_auto_ack",
-                            MessageCounts::gotNoAck,
+                            List.of(ConsumerEvent.GET_AUTO_ACK),
                             "Messages fetched with basic.get in automatic acknowledgement mode"),
                     new DeliveryMetric(
                             "get_empty",
-                            MessageCounts::getEmpty,
+                            List.of(ConsumerEvent.GET_EMPTY),
                             "Number of basic.get calls that returned no message"),
                     new DeliveryMetric(
                             "redelivered",
-                            MessageCounts::redelivered,
+                            List.of(ConsumerEvent.REDELIVERED),
                             "Messages delivered with the redelivered flag"),
                     new DeliveryMetric(
                             "acknowledged",
-                            MessageCounts::ackedByClients,
+                            List.of(ConsumerEvent.ACKED),
                             "Messages acknowledged by clients"));
 
     private record ChurnMetric(String name, Counter count) {}
@@ -98,27 +103,29 @@ final class RabbitGlobalMetrics {
     static void write(
             RabbitMetricsWriter out,
             TrafficCounters traffic,
-            MessagingTotals.Totals now,
-            long publishers,
-            long consumers) {
+            Map<MessagingProtocol, Integer> publishers,
+            Map<MessagingProtocol, Integer> consumers) {
         for (PublishMetric metric : PUBLISH_METRICS) {
-            out.family("counter", PREFIX + metric.name + "_total", metric.help)
-                    .value(PROTOCOL, traffic.get(metric.count));
+            out.family("counter", PREFIX + metric.name + "_total", metric.help);
+            writeByProtocol(out, protocol -> traffic.of(protocol).get(metric.count));
         }
         for (DeliveryMetric metric : DELIVERY_METRICS) {
             out.family("counter", PREFIX + metric.name + "_total", metric.help);
-            for (QueueView.Type type : QueueView.Type.values()) {
-                if (type != QueueView.Type.DELAYED) {
-                    MessageCounts counts = now.byType().getOrDefault(type, MessageCounts.NONE);
-                    out.value(labels(type), metric.count.applyAsLong(counts));
-                }
+            for (MessagingProtocol protocol : MessagingProtocol.values()) {
+                writeByQueueType(out, protocol, traffic.of(protocol), metric);
             }
         }
-        out.family("gauge", "rabbitmq_global_publishers", "Channels that have published")
-                .value(PROTOCOL, publishers);
-        out.family("gauge", "rabbitmq_global_consumers", "Consumers currently connected")
-                .value(PROTOCOL, consumers);
-        writeSizeHistogram(out, traffic);
+        out.family("gauge", "rabbitmq_global_publishers", "Channels that have published");
+        writeByProtocol(out, protocol -> publishers.getOrDefault(protocol, 0));
+        out.family("gauge", "rabbitmq_global_consumers", "Consumers currently connected");
+        writeByProtocol(out, protocol -> consumers.getOrDefault(protocol, 0));
+        out.family(
+                "histogram",
+                "rabbitmq_message_size_bytes",
+                "Size of messages received from publishers");
+        for (MessagingProtocol protocol : MessagingProtocol.values()) {
+            writeSizeHistogram(out, label(protocol), traffic.of(protocol));
+        }
         for (ChurnMetric metric : CHURN) {
             out.counter(
                     "rabbitmq_" + metric.name + "_total",
@@ -127,27 +134,42 @@ final class RabbitGlobalMetrics {
         }
     }
 
-    private static String labels(QueueView.Type type) {
-        return RabbitMetricsWriter.labels(
-                "protocol",
-                "amqp091",
-                "queue_type",
-                "rabbit_%s_queue".formatted(RabbitJsonViews.lowerCaseName(type)));
+    private static String label(MessagingProtocol protocol) {
+        return RabbitMetricsWriter.labels("protocol", RabbitJsonViews.lowerCaseName(protocol));
     }
 
-    private static void writeSizeHistogram(RabbitMetricsWriter out, TrafficCounters traffic) {
-        out.family(
-                "histogram",
-                "rabbitmq_message_size_bytes",
-                "Size of messages received from publishers");
+    private static void writeByProtocol(
+            RabbitMetricsWriter out, ToLongFunction<MessagingProtocol> value) {
+        for (MessagingProtocol protocol : MessagingProtocol.values()) {
+            out.value(label(protocol), value.applyAsLong(protocol));
+        }
+    }
+
+    private static void writeByQueueType(
+            RabbitMetricsWriter out,
+            MessagingProtocol protocol,
+            ProtocolCounters counters,
+            DeliveryMetric metric) {
+        for (QueueView.Type type : QueueView.Type.values()) {
+            if (type != QueueView.Type.DELAYED) {
+                String name = "rabbit_%s_queue".formatted(RabbitJsonViews.lowerCaseName(type));
+                out.value(
+                        label(protocol) + "," + RabbitMetricsWriter.labels("queue_type", name),
+                        metric.events.stream().mapToLong(event -> counters.get(event, type)).sum());
+            }
+        }
+    }
+
+    private static void writeSizeHistogram(
+            RabbitMetricsWriter out, String label, ProtocolCounters traffic) {
         long sum = 0;
         for (int i = 0; i < TrafficCounters.sizeBucketCount(); i++) {
             sum += traffic.messagesInBucket(i);
             double bound = TrafficCounters.upperBound(i);
             String upperBound = Double.isInfinite(bound) ? "+Inf" : Long.toString((long) bound);
-            out.value("_bucket", PROTOCOL + ",le=\"" + upperBound + "\"", sum);
+            out.value("_bucket", label + ",le=\"" + upperBound + "\"", sum);
         }
-        out.value("_count", PROTOCOL, sum);
-        out.value("_sum", PROTOCOL, traffic.bytes());
+        out.value("_count", label, sum);
+        out.value("_sum", label, traffic.bytes());
     }
 }

@@ -5,12 +5,15 @@ import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
 import io.vertx.core.MultiMap;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Set;
 
 /// Exposes messaging metrics with the names of RabbitMQ's Prometheus plugin, so that RabbitMQ
@@ -109,7 +112,6 @@ public final class RabbitMetrics {
         RabbitGlobalMetrics.write(
                 out,
                 messaging.traffic(),
-                now,
                 connectionTotals.publishers(),
                 connectionTotals.consumers());
         out.gauge("rabbitmq_queues", "Queues available", now.queues());
@@ -126,8 +128,8 @@ public final class RabbitMetrics {
     private record ConnectionTotals(
             long connections,
             long channels,
-            long publishers,
-            long consumers,
+            Map<MessagingProtocol, Integer> publishers,
+            Map<MessagingProtocol, Integer> consumers,
             long bytesIn,
             long bytesOut,
             long unacked,
@@ -136,20 +138,21 @@ public final class RabbitMetrics {
         static ConnectionTotals of(ClientConnections clients) {
             long connections = 0;
             long channels = 0;
-            long publishers = 0;
-            long consumers = 0;
+            Map<MessagingProtocol, Integer> publishers = new EnumMap<>(MessagingProtocol.class);
+            Map<MessagingProtocol, Integer> consumers = new EnumMap<>(MessagingProtocol.class);
             long bytesIn = 0;
             long bytesOut = 0;
             long unacked = 0;
             long unconfirmed = 0;
             for (ClientConnection connection : clients.connections()) {
                 connections++;
+                MessagingProtocol protocol = MessagingProtocol.of(connection.info().protocol());
                 bytesIn += connection.info().bytesIn();
                 bytesOut += connection.info().bytesOut();
                 for (ChannelInfo channel : connection.channels()) {
                     channels++;
-                    publishers += channel.published() > 0 ? 1 : 0;
-                    consumers += channel.consumers().size();
+                    publishers.merge(protocol, channel.published() > 0 ? 1 : 0, Integer::sum);
+                    consumers.merge(protocol, channel.consumers().size(), Integer::sum);
                     unacked += channel.unacked();
                     unconfirmed += channel.unconfirmed();
                 }
@@ -177,7 +180,10 @@ public final class RabbitMetrics {
                 "rabbitmq_connection_outgoing_bytes",
                 "Bytes sent on open connections",
                 now.bytesOut());
-        out.gauge("rabbitmq_channel_consumers", "Consumers on channels", now.consumers());
+        out.gauge(
+                "rabbitmq_channel_consumers",
+                "Consumers on channels",
+                now.consumers().values().stream().mapToLong(Integer::longValue).sum());
         out.gauge(
                 "rabbitmq_channel_messages_unacked",
                 "Delivered but not yet acknowledged messages",

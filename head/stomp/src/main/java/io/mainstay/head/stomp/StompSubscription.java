@@ -157,6 +157,7 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
 
     void writeFromFanout(StoredMessage message) {
         if (!cancelled) {
+            connection.client().counters().recordFanoutDelivery();
             write(++fanoutTag, message, message.decodeProperties(), false);
         }
     }
