@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -334,18 +335,8 @@ class LoginWithoutPasswordTest {
         Connection amqp = amqp(secure, "/");
         Admin admin = Admin.create(kafka);
         try (ZooKeeper zooKeeper = secure ? zooKeeperWithCertificate() : node.zooKeeper();
-                var redis =
-                        secure
-                                ? new RawRedisSocket(
-                                        tls.getSocketFactory()
-                                                .createSocket("127.0.0.1", node.port("redis")))
-                                : new RawRedisSocket(node.port("redis"));
-                var stomp =
-                        secure
-                                ? new RawStompClient(
-                                        tls.getSocketFactory()
-                                                .createSocket("127.0.0.1", node.port("stomp")))
-                                : new RawStompClient(node.port("stomp"));
+                var redis = new RawRedisSocket(socket("redis", secure));
+                var stomp = new RawStompClient(socket("stomp", secure));
                 SeataWireClient tm = seata(secure);
                 SeataWireClient rm = seata(secure)) {
             amqp.createChannel().queueDeclare();
@@ -592,13 +583,16 @@ class LoginWithoutPasswordTest {
     }
 
     private static void assertOnlyProgramsLogInOverWebSocket(boolean secure) throws Exception {
-        SocketFactory sockets = secure ? tls.getSocketFactory() : SocketFactory.getDefault();
         for (String origin : List.of("", "|Origin: http://localhost:3000")) {
-            try (var client =
-                    new RawStompClient(sockets.createSocket("127.0.0.1", node.port("stomp-ws")))) {
+            try (var client = new RawStompClient(socket("stomp-ws", secure))) {
                 assertThat(client.tryWebSocketConnect(origin, ""))
                         .isEqualTo(origin.isEmpty() ? "CONNECTED" : "ERROR");
             }
         }
+    }
+
+    private static Socket socket(String listener, boolean secure) throws Exception {
+        return (secure ? tls.getSocketFactory() : SocketFactory.getDefault())
+                .createSocket("127.0.0.1", node.port(listener));
     }
 }

@@ -14,6 +14,7 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.it.rocketmq.RemotingWireClient;
+import io.mainstay.it.stomp.RawStompClient;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -272,6 +273,26 @@ class UpgradeFromReleaseTest {
                             .asString()
                             .isEqualTo("late");
                 }
+            }
+        }
+    }
+
+    @Test
+    void stompIsRefusedUntilFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(1, "stomp.enabled=true")) {
+            upgrade(cluster, 1);
+            int port = cluster.node(1).port("stomp");
+            try (var client = new RawStompClient(port)) {
+                assertThat(client.tryConnect("").body()).contains("finalize");
+            }
+            Conditions.await(
+                    "finalize",
+                    Workload.DEADLINE,
+                    () -> cluster.tryCli("finalize").exitCode() == 0);
+            try (var client = new RawStompClient(port).connect("")) {
+                client.call("SUBSCRIBE|id:1|destination:/topic/t");
+                client.call("SEND|destination:/topic/t", "late");
+                assertThat(client.message().body()).isEqualTo("late");
             }
         }
     }

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -75,6 +77,9 @@ class StompClusterTest {
                                 .body()
                                 .contains("blocked");
                     });
+            // After the line break that ends the receipt comes a heartbeat, which would detect a
+            // close.
+            client.skip(2);
         }
     }
 
@@ -104,6 +109,62 @@ class StompClusterTest {
             sender.call("SEND|destination:/topic/large", body);
             assertThat(results)
                     .allSatisfy(result -> assertThat(result).succeedsWithin(StompCases.DEADLINE));
+        }
+    }
+
+    @Test
+    void largeMessagesAndTransactionsGetAnErrorBeforeTheHeapIsFull() throws Exception {
+        try (NodeProcess node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(),
+                        List.of(
+                                "-Xmx256m",
+                                "-XX:+ExitOnOutOfMemoryError",
+                                NodeProcess.C1_ONLY_FLAG),
+                        home)) {
+            String send = "SEND|transaction:t|destination:q";
+            StringBuilder headers = new StringBuilder();
+            for (int i = 0; i < 100; i++) {
+                headers.append("|h").append(i).append(":v");
+            }
+            assertThat(overload(node, 1, send + headers, 0, 10_000)).containsOnly("resource_error");
+            assertThat(overload(node, 6, send, 1 << 19, 100))
+                    .containsOnly("RECEIPT", "resource_error");
+            assertThat(overload(node, 24, "SEND|destination:q|persistent:true", 15 << 20, 1))
+                    .containsOnly("RECEIPT", "resource_error");
+            assertThat(overload(node, 1, send, 15 << 20, 3)).containsOnly("RECEIPT");
+        }
+    }
+
+    /// Repeats a frame on several connections at once, and returns how each has ended.
+    private static List<String> overload(
+            NodeProcess node, int connections, String head, int bodyBytes, int frames)
+            throws Exception {
+        byte[] frame =
+                (head.replace('|', '\n') + "\n\n" + "x".repeat(bodyBytes) + "\0")
+                        .getBytes(StandardCharsets.UTF_8);
+        List<Future<String>> results = new ArrayList<>();
+        try (ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < connections; i++) {
+                results.add(senders.submit(() -> repeat(node, frame, frames)));
+            }
+        }
+        return results.stream().map(Future::resultNow).toList();
+    }
+
+    private static String repeat(NodeProcess node, byte[] frame, int frames) throws IOException {
+        try (RawStompClient client = new RawStompClient(node.port("stomp")).connect("")) {
+            client.call("BEGIN|transaction:t");
+            try {
+                for (int i = 0; i < frames; i++) {
+                    client.write(frame);
+                }
+                client.write("DISCONNECT|receipt:end", "");
+            } catch (IOException closed) {
+                // The error is still readable.
+            }
+            RawStompClient.Frame response = client.response();
+            return response.headers().getOrDefault("message", response.command());
         }
     }
 }

@@ -30,6 +30,9 @@ public final class ClientQuotas {
     private final NodeUnackedLimit unackedLimit =
             new NodeUnackedLimit(Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES);
 
+    final NodeBufferLimit transactions = new NodeBufferLimit("the open transactions");
+    private final NodeBufferLimit input = new NodeBufferLimit("the large incoming messages");
+
     private final int maxConnections;
     private final Map<String, Integer> byVhost = new HashMap<>();
     private final Map<String, Integer> byUser = new HashMap<>();
@@ -124,6 +127,10 @@ public final class ClientQuotas {
                 NODE_MAX_PENDING_BYTES / Math.max(1, connections),
                 MIN_OUTPUT_BYTES,
                 ConnectionWindow.MAX_BYTES);
+    }
+
+    public NodeBufferLimit inputLimit() {
+        return input;
     }
 
     public int maxConnections() {

@@ -20,11 +20,17 @@ import java.util.concurrent.CompletableFuture;
 
 /// Buffers publishes and settlements until a commit; see [QueueSession#commit] for what is atomic. It ends with one commit or rollback.
 public final class ClientTransaction {
+    /// The heap that a decoded header takes besides its name and value.
+    private static final int HEADER_OVERHEAD_BYTES = 128;
+
     /// The open transactions of a connection, which share its limits.
     static final class Budget {
         final Set<ClientTransaction> open = new HashSet<>();
         private long items;
         private long bytes;
+
+        /// The count in the [NodeBufferLimit].
+        private long countedBytes;
     }
 
     private record Settled(
@@ -65,12 +71,15 @@ public final class ClientTransaction {
                     Kind.UNSUPPORTED,
                     "a transaction cannot contain direct replies, or messages with x-hold, x-commit or x-rollback");
         }
-        Admitted admitted = client.publisher().admit(message, targets, false);
-        publishes.add(admitted);
         long size =
                 (long) message.bodyBytes()
                         + message.properties().remaining()
-                        + (long) Long.BYTES * admitted.targets().size();
+                        + (long) HEADER_OVERHEAD_BYTES
+                                * message.decodedProperties().headers().values().size();
+        budget.countedBytes = nodeLimit().grow(budget.countedBytes, budget.bytes + size);
+        Admitted admitted = client.publisher().admit(message, targets, false);
+        publishes.add(admitted);
+        size += (long) Long.BYTES * admitted.targets().size();
         bytes += size;
         budget.bytes += size;
         budget.items++;
@@ -193,13 +202,19 @@ public final class ClientTransaction {
     void abandon() {
         rollback();
         committer.leaveGate();
+        budget.countedBytes = nodeLimit().shrink(budget.countedBytes, 0);
     }
 
     private void release() {
         budget.open.remove(this);
         budget.items -= publishes.size() + settlements.size();
         budget.bytes -= bytes;
+        budget.countedBytes = nodeLimit().shrink(budget.countedBytes, budget.bytes);
         publishes.clear();
         settlements.clear();
+    }
+
+    private NodeBufferLimit nodeLimit() {
+        return client.core.services().quotas().transactions;
     }
 }

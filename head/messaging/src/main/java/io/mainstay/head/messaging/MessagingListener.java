@@ -4,10 +4,13 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.tcp.SocketTrust;
+import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.client.ClientServices;
 import io.mainstay.platform.Clock;
+import io.netty.channel.Channel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +63,15 @@ public record MessagingListener(
 
     public int maxSockets() {
         return services.quotas().maxConnections() + SPARE_SOCKETS;
+    }
+
+    MessagingLogin newLogin(Channel channel) {
+        SocketTrust trust = SocketTrust.of(channel);
+        MessagingLogin login =
+                newLogin(
+                        channel.remoteAddress(),
+                        trust == SocketTrust.NONE ? null : TcpServer.tlsSession(channel));
+        return trust == SocketTrust.ADDRESS_AND_CERTIFICATE ? login : login.ignoringAddress();
     }
 
     public MessagingLogin newLogin(@Nullable SocketAddress remote, @Nullable SSLSession tls) {

@@ -70,6 +70,10 @@ public final class MessagingLogin {
         return new MessagingLogin(authenticator, loopbackUsers, false, client, true);
     }
 
+    boolean hasCertificate() {
+        return client.hasCertificate();
+    }
+
     /// Logs in a client that sends no credentials: by its certificate or a network rule, and as guest while no users exist.
     void authenticateImplicitly(Consumer<Outcome> done) {
         if (!authenticator.isRequired()) {

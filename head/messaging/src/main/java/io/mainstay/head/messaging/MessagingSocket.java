@@ -4,9 +4,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.common.Check;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.traffic.ClientTraffic;
-import io.mainstay.head.tcp.SocketTrust;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.client.BrokerClient;
@@ -31,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-
-import javax.net.ssl.SSLSession;
 
 /// The connection of a protocol that translates frames to a [BrokerClient]. It hands frames to the subclass in order, batches writes, and pauses reads for backpressure. Confined to the event loop.
 ///
@@ -174,8 +170,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     /// Whether the client has presented a certificate that can log it in.
     public final boolean hasCertificate() {
-        return new ClientLogin(listener.authenticator(), channel().remoteAddress(), trustedTls())
-                .hasCertificate();
+        return listener.newLogin(channel()).hasCertificate();
     }
 
     /// @param user `null` or empty to log in by a certificate or a network rule
@@ -189,10 +184,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     public final CompletableFuture<Principal> login(@Nullable AuthCredentials credentials) {
         CompletableFuture<Principal> result = new CompletableFuture<>();
-        MessagingLogin login = listener.newLogin(channel().remoteAddress(), trustedTls());
-        if (SocketTrust.of(channel()) != SocketTrust.ADDRESS_AND_CERTIFICATE) {
-            login = login.ignoringAddress();
-        }
+        MessagingLogin login = listener.newLogin(channel());
         Consumer<MessagingLogin.Outcome> done = outcome -> execute(() -> onLogin(outcome, result));
         if (credentials == null) {
             mechanism = hasCertificate() ? "EXTERNAL" : "ANONYMOUS";
@@ -202,12 +194,6 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             login.authenticate(credentials, done);
         }
         return result;
-    }
-
-    private @Nullable SSLSession trustedTls() {
-        return SocketTrust.of(channel()) == SocketTrust.NONE
-                ? null
-                : TcpServer.tlsSession(channel());
     }
 
     private void onLogin(MessagingLogin.Outcome outcome, CompletableFuture<Principal> result) {
@@ -412,9 +398,14 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             }
             flow = throttled || listed.client.exceedsPendingLimit();
             String unblocked = flow ? "flow" : "running";
-            listed.state = inbox != null && awaited == 0 ? "blocked" : unblocked;
+            boolean blocked = inbox != null && awaited == 0;
+            activity.setBlocked(blocked);
+            listed.state = blocked ? "blocked" : unblocked;
         }
         pauseReads(flow || inbox != null);
+        if (!readPaused && awaited == 0) {
+            activity.releaseInput(incompleteInputBytes());
+        }
     }
 
     private void pauseReads(boolean pause) {
@@ -526,6 +517,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             return;
         }
         phase = Phase.RELEASED;
+        activity.releaseInput(0);
         if (listed == null) {
             onReleased();
             return;

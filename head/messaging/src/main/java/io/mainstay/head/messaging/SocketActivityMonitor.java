@@ -1,5 +1,7 @@
 package io.mainstay.head.messaging;
 
+import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.NodeBufferLimit;
 import io.mainstay.messaging.client.SingleWriterCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -18,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnable {
     private static final long MIN_CHECK_MS = 50;
     private static final long LINGER_CHECK_MS = 50;
+    private static final long PROBE_INTERVAL_MS = 2000;
 
     /// A timeout is detected at most a sixth late.
     private static final int CHECKS_PER_TIMEOUT = 6;
@@ -26,6 +29,10 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     final SingleWriterCounter bytesIn = new SingleWriterCounter();
     final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private @Nullable Future<?> timer;
+    private @Nullable Future<?> probe;
+
+    /// The count in the [NodeBufferLimit]: the largest input since frames last stopped waiting.
+    private long countedInputBytes;
 
     // Counted in checks, so that a stall of this node does not count against the client. A limit of
     // 0 is off.
@@ -71,7 +78,53 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
         }
     }
 
+    /// A blocked socket is not read, so only a write can reveal that the client has closed it.
+    void setBlocked(boolean blocked) {
+        if (blocked && probe == null) {
+            probe =
+                    socket.channel()
+                            .eventLoop()
+                            .scheduleWithFixedDelay(
+                                    this::sendProbe,
+                                    PROBE_INTERVAL_MS,
+                                    PROBE_INTERVAL_MS,
+                                    TimeUnit.MILLISECONDS);
+        } else if (!blocked && probe != null) {
+            probe.cancel(false);
+            probe = null;
+        }
+    }
+
+    private void sendProbe() {
+        if (socket.channel().isWritable()) {
+            socket.sendHeartbeat();
+        }
+    }
+
+    /// Runs before the decoder, which copies a complete frame to the heap even if it must wait.
+    private void reserveInput(int bytes) {
+        if (socket.isClosing()) {
+            return;
+        }
+        try {
+            countedInputBytes =
+                    inputLimit().grow(countedInputBytes, socket.incompleteInputBytes() + bytes);
+        } catch (ClientException full) {
+            releaseInput(0);
+            socket.fail(full);
+        }
+    }
+
+    void releaseInput(long remainingBytes) {
+        countedInputBytes = inputLimit().shrink(countedInputBytes, remainingBytes);
+    }
+
+    private NodeBufferLimit inputLimit() {
+        return socket.listener().services().quotas().inputLimit();
+    }
+
     void stop() {
+        setBlocked(false);
         if (timer != null) {
             timer.cancel(false);
             timer = null;
@@ -82,6 +135,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes) {
             bytesIn.add(bytes.readableBytes());
+            reserveInput(bytes.readableBytes());
         }
         sinceRead = 0;
         if (socket.isClosing()) {

@@ -8,6 +8,7 @@ import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientPublisher;
 import io.mainstay.messaging.client.ClientTransaction;
+import io.mainstay.messaging.client.DirectReplyRouter;
 import io.mainstay.messaging.message.MessageProperties;
 
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,8 @@ final class StompSendHandler {
                     case QUEUE -> StompQueueSpec.resolve(client, destination.key(), frame);
                     case EXISTING_QUEUE -> client.topology().queue(destination.key());
                     case EXCHANGE -> client.topology().exchange(destination.exchange());
-                    case TOPIC, REPLY_QUEUE -> StompConnection.DONE;
+                    case TOPIC -> StompConnection.DONE;
+                    case REPLY_QUEUE -> awaitReplyQueue();
                     case TEMP_QUEUE ->
                             throw StompErrors.invalid(
                                     "cannot send to /temp-queue/; use the reply-to header of the request");
@@ -67,6 +69,15 @@ final class StompSendHandler {
             replyTo = StompDestination.parse(replyTo).key();
         }
         return target;
+    }
+
+    /// The requester may have just created its queue on another node. A queue that is gone is no error.
+    private CompletableFuture<?> awaitReplyQueue() {
+        return DirectReplyRouter.isReplyKey(destination.key())
+                ? StompConnection.DONE
+                : client.topology()
+                        .queue(destination.key())
+                        .handle((_, failure) -> failure == null);
     }
 
     void publish() throws ClientException {
