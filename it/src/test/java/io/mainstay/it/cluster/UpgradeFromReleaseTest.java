@@ -280,7 +280,8 @@ class UpgradeFromReleaseTest {
     @Test
     void stompIsRefusedUntilFinalize() throws Exception {
         try (TestCluster<NodeProcess> cluster = startReleased(1, "stomp.enabled=true")) {
-            upgrade(cluster, 1);
+            assertThat(cluster.node(1).terminate()).isTrue();
+            cluster.node(1).restart(JavaProcess.sameClasspath());
             int port = cluster.node(1).port("stomp");
             try (var client = new RawStompClient(port)) {
                 assertThat(client.tryConnect("").body()).contains("finalize");

@@ -12,6 +12,8 @@ import io.mainstay.testkit.TestHttp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,20 +85,25 @@ class StompClusterTest {
         }
     }
 
-    @Test
-    void largeTopicMessageReachesMoreSubscribersThanFitInMemory() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"auto, 256m", "client, 1g"})
+    void largeTopicMessageReachesMoreSubscribersThanFitInMemory(String ack, String directMemory)
+            throws Exception {
         String body = "x".repeat(4 << 20);
         try (NodeProcess node =
                         NodeProcess.start(
                                 JavaProcess.sameJava(),
-                                List.of("-XX:MaxDirectMemorySize=256m"),
+                                List.of(
+                                        "-Xmx256m",
+                                        "-XX:+ExitOnOutOfMemoryError",
+                                        "-XX:MaxDirectMemorySize=" + directMemory),
                                 home);
                 RawStompClient sender = new RawStompClient(node.port("stomp")).connect("");
                 ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> results = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 RawStompClient client = new RawStompClient(node.port("stomp")).connect("");
-                client.call("SUBSCRIBE|id:1|destination:/topic/large");
+                client.call("SUBSCRIBE|id:1|destination:/topic/large|ack:" + ack);
                 results.add(
                         readers.submit(
                                 () -> {

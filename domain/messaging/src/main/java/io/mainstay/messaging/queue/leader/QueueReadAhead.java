@@ -41,6 +41,9 @@ final class QueueReadAhead {
     /// The heap overhead per message.
     private static final int OVERHEAD_BYTES = 128;
 
+    /// Shared by all raft groups, since one message may be routed to several.
+    private static final LargeMessageInterner INTERNER = new LargeMessageInterner();
+
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
 
@@ -209,9 +212,7 @@ final class QueueReadAhead {
                                 .messageLoader()
                                 .load(queue.view.id(), request.entry, request.chunks);
                 // Copy the message, so that it does not retain the whole batch it was written in.
-                found.put(
-                        request.sequence,
-                        ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip());
+                found.put(request.sequence, INTERNER.copyOf(message));
             } catch (RemoteReadException e) {
                 dispatcher.submit(
                         () -> {
