@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 
 /// The behaviour that Mainstay and RabbitMQ share.
 abstract class StompCases {
+    private static final int RELAY_PORT = ReservedPorts.reserve();
+    static final String RELAY_ORIGIN = "http://127.0.0.1:" + RELAY_PORT;
     static final Duration DEADLINE = Duration.ofMinutes(1);
     private static final String PYTHON = "/usr/bin/python3";
 
@@ -258,8 +260,7 @@ abstract class StompCases {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void browserWorksDirectlyAndThroughSpringsRelay(@TempDir Path directory) throws Exception {
         NodeJsProgram.install(ExamplePaths.stompJs(), directory);
-        int httpPort = ReservedPorts.reserve();
-        String page = "http://127.0.0.1:" + httpPort + "/";
+        String page = RELAY_ORIGIN + "/";
         Process spring =
                 new ProcessBuilder(
                                 JavaProcess.sameJava().toString(),
@@ -268,7 +269,7 @@ abstract class StompCases {
                                 JavaProcess.classpathOf(ExamplePaths.springStomp()),
                                 "io.mainstay.peer.stomp.RelayApplication",
                                 "--server.address=127.0.0.1",
-                                "--server.port=" + httpPort,
+                                "--server.port=" + RELAY_PORT,
                                 "--relay.port=" + port())
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("spring.log").toFile())

@@ -54,7 +54,8 @@ class StompTest extends StompCases {
                 NodeProcess.start(
                         home,
                         "amqp.message-max-bytes=1MiB",
-                        "stomp-ws.allowed-origins=*,https://app.example,http://localhost:3000");
+                        "stomp-ws.allowed-origins=*,https://app.example,http://localhost:3000,"
+                                + RELAY_ORIGIN);
     }
 
     @AfterAll
