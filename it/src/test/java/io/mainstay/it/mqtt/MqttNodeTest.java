@@ -181,7 +181,11 @@ class MqttNodeTest extends MqttCases {
     void largeDeliveryWaitsUntilOtherSessionsMakeRoom() throws Exception {
         String large = "x".repeat(600_000);
         var publisher = connected(5);
-        var holders = List.of(subscribed(5, "room/1", 2), subscribed(5, "room/1", 2));
+        var holders =
+                List.of(
+                        subscribed(5, "room/1", 2),
+                        subscribed(5, "room/1", 2),
+                        subscribed(5, "room/1", 2));
         publisher.publish("room/1", large, 2, false);
         for (var holder : holders) {
             assertThat(holder.read().type()).isEqualTo(RawMqttClient.PUBLISH);
@@ -195,6 +199,32 @@ class MqttNodeTest extends MqttCases {
         expect(waiting, "PINGRESP 00");
         holders.getFirst().disconnect();
         expect(waiting, "PUBLISH room/2 " + large + " q2");
+    }
+
+    @Test
+    void offlineSessionsDoNotStopAClientThatAcknowledges() throws Exception {
+        var publisher = connected(5);
+        var holderIds = List.of("gone1", "gone2");
+        for (String id : holderIds) {
+            var holder = resumed(5, id, NEW);
+            holder.subscribe(id, 2);
+            publisher.publish(id, "x".repeat(600_000), 2, false);
+            assertThat(holder.read().type()).isEqualTo(RawMqttClient.PUBLISH);
+            holder.disconnect();
+        }
+        var client = subscribed(5, "steady", 2);
+        String padding = "x".repeat(10_000);
+        for (int i = 0; i < 10; i++) {
+            publisher.publish("steady", i + padding, 2, false);
+        }
+        for (int i = 0; i < 10; i++) {
+            client.ack(
+                    RawMqttClient.PUBREC, expect(client, "PUBLISH steady " + i + padding + " q2"));
+            client.ack(RawMqttClient.PUBCOMP, expect(client, "PUBREL 00"));
+        }
+        for (String id : holderIds) {
+            socket(5).connect(id, true);
+        }
     }
 
     private static ConnectionFactory amqpFactory() {

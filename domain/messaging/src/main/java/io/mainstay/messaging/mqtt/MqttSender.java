@@ -23,6 +23,9 @@ public final class MqttSender {
     private static final int MAX_STAGED_BYTES = 256 << 10;
     private static final int MAX_HELD_FANOUT_BYTES = 1 << 20;
 
+    /// After a refusal, this many deliveries each wait until the previous one is complete. The state reserves room for a session's only delivery.
+    private static final int SINGLES_AFTER_REFUSAL = 64;
+
     /// Beyond this total of the node, a connection holds only its share.
     private static final long NODE_MAX_HELD_FANOUT_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
@@ -39,7 +42,9 @@ public final class MqttSender {
     private int heldFanoutBytes;
     private long stagedCount;
     private boolean isStaging;
-    private boolean wasRefused;
+
+    /// The remaining [#SINGLES_AFTER_REFUSAL].
+    private int singlesLeft;
 
     MqttSender(MqttSession session) {
         this.session = session;
@@ -201,9 +206,12 @@ public final class MqttSender {
 
     /// Moves the first deliveries of `queue` into the session.
     private void stage(ArrayDeque<PendingDelivery> queue) {
+        if (singlesLeft > 0 && stagedBytes > 0) {
+            return;
+        }
         List<PendingDelivery> batch = new ArrayList<>();
         List<SessionChange.Outgoing> outgoing = new ArrayList<>();
-        int max = wasRefused ? 1 : window() - inFlight;
+        int max = singlesLeft > 0 ? 1 : window() - inFlight;
         int bytes = stagedBytes;
         for (PendingDelivery delivery : queue) {
             if (batch.size() == max
@@ -230,8 +238,8 @@ public final class MqttSender {
 
     private void onStaged(
             ArrayDeque<PendingDelivery> queue, List<PendingDelivery> batch, ChangeResult result) {
-        wasRefused = !result.isOk();
-        if (wasRefused) {
+        singlesLeft = result.isOk() ? Math.max(0, singlesLeft - 1) : SINGLES_AFTER_REFUSAL;
+        if (!result.isOk()) {
             batch.forEach(delivery -> byPacketId.remove(delivery.packetId));
             if (batch.getFirst().weight > SessionChange.Stage.ALLOWANCE_BYTES) {
                 session.awaitRoom(new SessionChange.Stage(List.of()), this::endStaging);

@@ -120,7 +120,8 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
 
     private ChangeResult subscribe(StoredSession session, StoredSubscription requested) {
         StoredSubscription old = session.subscription(requested.filter());
-        if (old == null && state.isFull()) {
+        boolean grows = old == null || (requested.usesQueue() && !old.usesQueue());
+        if (grows && state.isFull()) {
             return ChangeResult.of(Status.FULL);
         }
         long id;
@@ -163,7 +164,10 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
                 !stage.messages().isEmpty()
                         && session.stagedBytes() + stage.weight()
                                 <= SessionChange.Stage.ALLOWANCE_BYTES;
-        return state.stagedBytes() < (isSmall ? state.limitBytes : state.limitBytes / 2);
+        // Offline sessions keep their deliveries, and must not stop those that acknowledge.
+        boolean isOnlyDelivery = session.stagedBytes() == 0 && stage.messages().size() <= 1;
+        long maxBytes = isOnlyDelivery ? state.limitBytes / 4 * 3 : state.limitBytes / 2;
+        return state.stagedBytes() < (isSmall ? state.limitBytes : maxBytes);
     }
 
     private long stage(StoredSession session, SessionChange.Outgoing outgoing) {

@@ -22,6 +22,9 @@ final class StoredSession {
     static final int PACKET_ID_BYTES = 80;
     private static final int LEVEL_BYTES = 128;
 
+    /// A quarter of a queue's heap, so that at the default limit the queues take at most about a quarter of the heap.
+    private static final int QUEUE_BYTES = 2 << 10;
+
     final VhostKey key;
     final long id;
     String user = "";
@@ -39,6 +42,7 @@ final class StoredSession {
 
     private Map<String, StoredSubscription> subscriptions = Map.of();
     private int subscriptionBytes;
+    private int sessionQueueBindings;
 
     /// In the order of sending. The connection's send window keeps it short.
     private List<StagedDelivery> staged = List.of();
@@ -60,6 +64,7 @@ final class StoredSession {
         return 400L
                 + MqttApplicationMessage.weightOf(key.name())
                 + subscriptionBytes
+                + (sessionQueueBindings > 0 ? QUEUE_BYTES : 0)
                 + (long) incoming.size() * PACKET_ID_BYTES
                 + (will == null ? 0 : will.message().weight());
     }
@@ -87,15 +92,28 @@ final class StoredSession {
         if (subscriptions.isEmpty()) {
             subscriptions = new TreeMap<>();
         }
-        if (subscriptions.put(subscription.filter(), subscription) == null) {
-            subscriptionBytes += bytesOf(subscription.filter());
+        if (subscriptions.put(subscription.filter(), subscription)
+                instanceof StoredSubscription old) {
+            count(old, -1);
         }
+        count(subscription, 1);
     }
 
     boolean remove(String filter) {
-        boolean existed = !subscriptions.isEmpty() && subscriptions.remove(filter) != null;
-        subscriptionBytes -= existed ? bytesOf(filter) : 0;
-        return existed;
+        StoredSubscription old = subscriptions.isEmpty() ? null : subscriptions.remove(filter);
+        if (old != null) {
+            count(old, -1);
+        }
+        return old != null;
+    }
+
+    private void count(StoredSubscription subscription, int sign) {
+        subscriptionBytes += sign * bytesOf(subscription.filter());
+        if (subscription.isShared()) {
+            subscriptionBytes += sign * QUEUE_BYTES;
+        } else if (subscription.usesQueue()) {
+            sessionQueueBindings += sign;
+        }
     }
 
     /// Levels count, because each may add a node to the tries of the exchange and the fan-out.

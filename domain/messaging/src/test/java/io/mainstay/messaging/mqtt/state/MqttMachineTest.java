@@ -109,6 +109,31 @@ class MqttMachineTest {
                         List.of()));
     }
 
+    private static SessionChange subscribe(String filter, int qos) {
+        return new SessionChange.Subscribe(
+                new StoredSubscription(filter, qos, false, false, 0, 0, null));
+    }
+
+    @Test
+    void queuesCountAgainstTheLimit() {
+        var operations =
+                Stream.of(
+                                new SessionChange.Connect(
+                                        new VhostId("/", 0), "c", "u", false, true, 0, null),
+                                subscribe("a", 0),
+                                subscribe("b", 1),
+                                subscribe("c", 2),
+                                subscribe("$share/g/a", 0),
+                                subscribe("a", 1),
+                                new SessionChange.Unsubscribe("$share/g/a"),
+                                subscribe("a", 1))
+                        .map(change -> new MqttCommand.Operation(1, change))
+                        .toList();
+        assertThat(apply(new MqttCommand.Batch(1, 7, 1, LIMIT_BYTES, operations)).results())
+                .map(ChangeResult::isOk)
+                .containsExactly(true, true, true, true, true, false, true, true);
+    }
+
     @Test
     void snapshotsAndRepeatedBatchesChangeNothingAndAllMemoryIsReturned() {
         Set<ChangeResult.Status> seen = new HashSet<>();
