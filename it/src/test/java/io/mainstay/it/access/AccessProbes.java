@@ -184,6 +184,7 @@ final class AccessProbes {
                         basic(),
                         new Amqp10Probes(node).all(),
                         new OpenWireProbes(node).all(),
+                        new MqttProbes(node).all(),
                         new RemotingProbes(node).all(),
                         new RocketMqGrpcProbes(node).all(),
                         new NacosProbes(node).all(),

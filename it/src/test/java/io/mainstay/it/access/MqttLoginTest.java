@@ -4,6 +4,9 @@ import static io.mainstay.it.access.SecuredNode.PASSWORD;
 import static io.mainstay.it.access.SecuredNode.ROOT;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.testkit.RawMqttClient;
 
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Tests MQTT's logins, topic permissions and the isolation of virtual hosts.
 @Timeout(120)
@@ -102,6 +106,37 @@ class MqttLoginTest {
                     .containsExactly("PUBACK 87", "PUBACK 87", "PUBREC 87");
             lamp.publish("door/x", "m", 0, false);
             assertThat(lamp.next()).isEqualTo("DISCONNECT 87");
+        }
+    }
+
+    @Test
+    void deviceCannotUseTheQueueOfAnotherSessionOverAmqp() throws Exception {
+        createDevice("plug");
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.port("amqp"));
+        factory.setUsername("plug");
+        factory.setPassword(PASSWORD);
+        try (var safe = as(ROOT);
+                var plug = factory.newConnection()) {
+            safe.resume("safe");
+            safe.subscribe("safe/code", 1);
+            safe.disconnect();
+            var name =
+                    Pattern.compile("mqtt-subscription-safe-[0-9a-z]+")
+                            .matcher(node.asRoot("rabbitmq", "GET", "/api/queues", ""));
+            assertThat(name.find()).isTrue();
+            String queue = name.group();
+            assertThatThrownBy(() -> plug.createChannel().basicGet(queue, true))
+                    .hasStackTraceContaining("reply-code=403");
+            assertThatThrownBy(() -> plug.createChannel().queueBind(queue, "amq.topic", "plug.x"))
+                    .hasStackTraceContaining("reply-code=403");
+            assertThatThrownBy(() -> plug.createChannel().queueDelete(queue))
+                    .hasStackTraceContaining("reply-code=403");
+            factory.setUsername(ROOT);
+            try (var root = factory.newConnection()) {
+                assertThat(root.createChannel().queuePurge(queue).getMessageCount()).isZero();
+            }
         }
     }
 

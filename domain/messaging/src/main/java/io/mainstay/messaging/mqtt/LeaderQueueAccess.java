@@ -34,9 +34,6 @@ import java.util.stream.Collectors;
 
 /// Implements [MqttQueues] on the node's messaging service. Confined to `thread`.
 public final class LeaderQueueAccess implements MqttQueues {
-    /// The queue argument with the id of the session or shared subscription.
-    static final String OWNER_ARGUMENT = "x-mqtt-owner";
-
     private final Messaging messaging;
     private final RaftGroup meta;
     private final Executor thread;
@@ -125,7 +122,7 @@ public final class LeaderQueueAccess implements MqttQueues {
         Map<Long, List<QueueView>> owned = new HashMap<>();
         for (VhostView vhost : view().vhosts()) {
             for (QueueView queue : vhost.queues()) {
-                if (queue.arguments().get(OWNER_ARGUMENT) instanceof Long owner) {
+                if (queue.arguments().get(QueueView.MQTT_OWNER) instanceof Long owner) {
                     owned.computeIfAbsent(owner, _ -> new ArrayList<>(1)).add(queue);
                 }
             }

@@ -8,7 +8,6 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.client.ClientUser;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
@@ -116,16 +115,13 @@ public final class MqttSession {
             authorize(will.message);
             willTopic = will.message.topic();
         }
-        TopologyView view = client.messaging().topology().view();
-        ClientUser user = client.user();
-        boolean mayTakeOver =
-                user.hasFullAccess(view) || view.hasFullPermissions(user.name(), vhost.name());
+        client.permissions().allowMqttQueues();
         return request(
                         new SessionChange.Connect(
                                 vhost,
                                 clientId,
-                                user.name(),
-                                mayTakeOver,
+                                client.user().name(),
+                                client.permissions().isUnrestricted(),
                                 cleanStart,
                                 expirySeconds * 1000,
                                 will == null

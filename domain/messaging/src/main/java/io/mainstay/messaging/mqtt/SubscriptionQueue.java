@@ -86,7 +86,7 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
                 FieldTable.EMPTY
                         .with("x-queue-type", "classic")
                         .with("x-single-active-consumer", owner == session.id())
-                        .with(LeaderQueueAccess.OWNER_ARGUMENT, owner);
+                        .with(QueueView.MQTT_OWNER, owner);
         return session.client.topology().ensureQueue(name, true, false, false, arguments);
     }
 
