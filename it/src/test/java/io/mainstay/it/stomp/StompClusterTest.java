@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -86,9 +86,8 @@ class StompClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"auto, 256m", "client, 1g"})
-    void largeTopicMessageReachesMoreSubscribersThanFitInMemory(String ack, String directMemory)
-            throws Exception {
+    @ValueSource(strings = {"auto", "client"})
+    void largeTopicMessageReachesMoreSubscribersThanFitInMemory(String ack) throws Exception {
         String body = "x".repeat(4 << 20);
         try (NodeProcess node =
                         NodeProcess.start(
@@ -96,7 +95,7 @@ class StompClusterTest {
                                 List.of(
                                         "-Xmx256m",
                                         "-XX:+ExitOnOutOfMemoryError",
-                                        "-XX:MaxDirectMemorySize=" + directMemory),
+                                        "-XX:MaxDirectMemorySize=256m"),
                                 home);
                 RawStompClient sender = new RawStompClient(node.port("stomp")).connect("");
                 ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -116,6 +115,37 @@ class StompClusterTest {
             sender.call("SEND|destination:/topic/large", body);
             assertThat(results)
                     .allSatisfy(result -> assertThat(result).succeedsWithin(StompCases.DEADLINE));
+        }
+    }
+
+    @Test
+    void consumersThatDoNotReadMakeRoomForOthers() throws Exception {
+        String body = "x".repeat(15 << 20);
+        List<RawStompClient> consumers = new ArrayList<>();
+        try (NodeProcess node =
+                        NodeProcess.start(
+                                JavaProcess.sameJava(),
+                                List.of(
+                                        "-Xmx256m",
+                                        "-XX:+ExitOnOutOfMemoryError",
+                                        NodeProcess.C1_ONLY_FLAG),
+                                home);
+                RawStompClient client = new RawStompClient(node.port("stomp")).connect("")) {
+            // Five fill the node's limit.
+            for (int i = 0; i < 5; i++) {
+                consumers.add(new RawStompClient(node.port("stomp")).connect(""));
+                consumers.getLast().call("SUBSCRIBE|id:1|destination:q|ack:client");
+                client.call("SEND|destination:q|persistent:true", body);
+                consumers.getLast().skip(100);
+            }
+            client.call("SUBSCRIBE|id:1|destination:q|ack:client|prefetch-count:1");
+            RawStompClient.Frame message = client.message();
+            assertThat(message.header("redelivered")).isEqualTo("true");
+            assertThat(message.body().length()).isEqualTo(body.length());
+        } finally {
+            for (RawStompClient consumer : consumers) {
+                consumer.close();
+            }
         }
     }
 

@@ -34,6 +34,7 @@ public final class BrokerClient {
     final MessagingClient<ClientException> core;
     final ClientTransport transport;
     private final ProtocolCounters counters;
+    final LargeDeliveryLimit.Account largeDeliveries;
 
     /// Replaced on each change, because management threads read it.
     private volatile List<ClientConsumer> consumers = List.of();
@@ -47,6 +48,9 @@ public final class BrokerClient {
 
     /// The [ConnectionWindow#cost] of the deliveries that the socket has not accepted yet.
     private long unwrittenBytes;
+
+    /// The bodies that have reached the protocol and still count in [#largeDeliveries].
+    private long largeOutputBytes;
 
     final SingleWriterCounter delivered = new SingleWriterCounter();
     final SingleWriterCounter acked = new SingleWriterCounter();
@@ -62,6 +66,7 @@ public final class BrokerClient {
         }
         this.transport = transport;
         this.counters = services.messaging().traffic().of(transport.protocol());
+        this.largeDeliveries = services.quotas().largeDeliveries.new Account(this::onWindowOpened);
         this.core =
                 new MessagingClient<>(
                         services,
@@ -205,6 +210,7 @@ public final class BrokerClient {
                                     new ClientConsumer(this, queue, spec, arguments, listener);
                             consumers =
                                     Stream.concat(consumers.stream(), Stream.of(consumer)).toList();
+                            limitOutputToShare();
                             return consumer.subscribe();
                         });
     }
@@ -238,6 +244,9 @@ public final class BrokerClient {
         int properties = message.storedProperties().remaining();
         core.window().add(properties);
         unwrittenBytes += ConnectionWindow.cost(message.bodyBytes()) + properties;
+        if (LargeDeliveryLimit.isLarge(message.bodyBytes())) {
+            largeOutputBytes += message.bodyBytes();
+        }
     }
 
     // Called by the transport.
@@ -250,10 +259,18 @@ public final class BrokerClient {
     }
 
     /// Reports that the socket has accepted all deliveries so far, which makes room for more.
-    public void onOutputWritten() {
+    ///
+    /// @param queuedBytes the deliveries that the protocol's own flow control still holds
+    public void onOutputWritten(long queuedBytes) {
+        if (largeOutputBytes > queuedBytes) {
+            long written = largeOutputBytes - queuedBytes;
+            largeOutputBytes = queuedBytes;
+            largeDeliveries.release(written);
+        }
         if (unwrittenBytes > 0) {
             long cost = unwrittenBytes;
             unwrittenBytes = 0;
+            limitOutputToShare();
             core.window().onWritten(cost);
         }
     }
@@ -266,6 +283,10 @@ public final class BrokerClient {
     /// Limits the unwritten deliveries to the current [#outputShareBytes].
     public void limitOutputToShare() {
         core.window().limit(outputShareBytes());
+    }
+
+    public boolean hasLargeOutput() {
+        return largeOutputBytes > 0;
     }
 
     public long unwrittenBytes() {
@@ -347,6 +368,7 @@ public final class BrokerClient {
         while (channels > 0) {
             releaseChannel();
         }
+        largeDeliveries.close();
         core.close(done);
     }
 }

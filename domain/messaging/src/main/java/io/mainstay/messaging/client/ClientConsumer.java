@@ -39,20 +39,51 @@ public final class ClientConsumer {
         }
     }
 
-    private record PausableWindow(DeliveryWindow shared, Listener listener)
-            implements DeliveryWindow {
+    /// Adds the listener's pauses and the [LargeDeliveryLimit] to the connection's window.
+    private final class PausableWindow implements DeliveryWindow {
+        private final DeliveryWindow shared;
+
+        /// Whether the last message was small. If not, the queue reads nothing ahead while large deliveries are paused, because they would fill the heap instead.
+        private volatile boolean expectsSmall;
+
+        PausableWindow(DeliveryWindow shared) {
+            this.shared = shared;
+        }
+
         @Override
         public boolean tryAcquire(int bytes) {
-            return !listener.isPaused() && shared.tryAcquire(bytes);
+            if (listener.isPaused()) {
+                return false;
+            }
+            boolean small = !LargeDeliveryLimit.isLarge(bytes);
+            if (expectsSmall != small) {
+                expectsSmall = small;
+            }
+            if (small) {
+                return shared.tryAcquire(bytes);
+            }
+            if (!shared.hasCapacity() || !client.largeDeliveries.tryAcquire(bytes)) {
+                return false;
+            }
+            boolean acquired = shared.tryAcquire(bytes);
+            if (!acquired) {
+                client.largeDeliveries.release(bytes);
+            }
+            return acquired;
         }
 
         @Override
         public boolean hasCapacity() {
-            return !listener.isPaused() && shared.hasCapacity();
+            return !listener.isPaused()
+                    && shared.hasCapacity()
+                    && (expectsSmall || client.largeDeliveries.hasCapacity());
         }
 
         @Override
         public void release(int bytes) {
+            if (LargeDeliveryLimit.isLarge(bytes)) {
+                client.largeDeliveries.release(bytes);
+            }
             shared.release(bytes);
         }
     }
@@ -94,7 +125,7 @@ public final class ClientConsumer {
                 client.session()
                         .consume(
                                 queue,
-                                spec.withWindow(new PausableWindow(window, listener)),
+                                spec.withWindow(new PausableWindow(window)),
                                 new QueueEvents());
         return subscribed;
     }

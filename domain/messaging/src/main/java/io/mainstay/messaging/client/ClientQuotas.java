@@ -30,6 +30,8 @@ public final class ClientQuotas {
     private final NodeUnackedLimit unackedLimit =
             new NodeUnackedLimit(Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES);
 
+    final LargeDeliveryLimit largeDeliveries =
+            new LargeDeliveryLimit(Runtime.getRuntime().maxMemory() / 4);
     final NodeBufferLimit transactions = new NodeBufferLimit("the open transactions");
     private final NodeBufferLimit input = new NodeBufferLimit("the large incoming messages");
 
@@ -127,6 +129,10 @@ public final class ClientQuotas {
                 NODE_MAX_PENDING_BYTES / Math.max(1, connections),
                 MIN_OUTPUT_BYTES,
                 ConnectionWindow.MAX_BYTES);
+    }
+
+    public boolean areLargeDeliveriesPaused() {
+        return largeDeliveries.isFull();
     }
 
     public NodeBufferLimit inputLimit() {

@@ -18,6 +18,10 @@ public final class NodeBufferLimit {
         this.contents = contents;
     }
 
+    public boolean isHalfFull() {
+        return total.get() > MAX_BYTES / 2;
+    }
+
     /// Raises a connection's count to `bytes`, and returns the new count. One connection alone may exceed the limit.
     public long grow(long counted, long bytes) throws ClientException {
         if (bytes <= Math.max(counted, ALLOWANCE_BYTES)) {

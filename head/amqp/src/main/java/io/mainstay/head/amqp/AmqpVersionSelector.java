@@ -121,6 +121,11 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     }
 
     @Override
+    public long queuedOutputBytes() {
+        return selected == null ? 0 : selected.queuedOutputBytes();
+    }
+
+    @Override
     public long flowControlledBytes() {
         return selected == null ? 0 : selected.flowControlledBytes();
     }

@@ -94,10 +94,14 @@ public final class Amqp10Connection extends MessagingSocket {
         pipeline.addLast(decoder);
     }
 
-    /// Includes the queued deliveries, which also only the client can free.
     @Override
     public long incompleteInputBytes() {
-        return partialBytes + decoder.bufferedBytes() + queuedBytes;
+        return partialBytes + decoder.bufferedBytes();
+    }
+
+    @Override
+    public long queuedOutputBytes() {
+        return queuedBytes;
     }
 
     @Override
@@ -253,6 +257,8 @@ public final class Amqp10Connection extends MessagingSocket {
 
     @Override
     protected void onError(ClientException error) {
+        // The input limit no longer counts them, and the socket may linger.
+        sessions.values().forEach(Amqp10Session::dropPartialMessages);
         switch (stage) {
             case SASL_HEADER, AMQP_HEADER -> {}
             case SASL -> sasl.reject(error);

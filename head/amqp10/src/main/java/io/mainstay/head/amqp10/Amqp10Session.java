@@ -174,4 +174,12 @@ final class Amqp10Session {
                         .map(link -> link.end(Amqp10Link.Ending.DETACHED))
                         .toArray(CompletableFuture<?>[]::new));
     }
+
+    void dropPartialMessages() {
+        for (Amqp10Link link : links.values()) {
+            if (link instanceof ReceivingLink receiving) {
+                receiving.dropParts();
+            }
+        }
+    }
 }

@@ -21,7 +21,6 @@ import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,7 @@ abstract class ReceivingLink extends Amqp10Link {
     private int allowance;
 
     private @Nullable Incoming current;
-    private @Nullable ByteArrayOutputStream parts;
+    private @Nullable PartialMessage parts;
 
     ReceivingLink(Amqp10Session session, Attach request, int maxMessageBytes) {
         super(session, request);
@@ -106,14 +105,14 @@ abstract class ReceivingLink extends Amqp10Link {
                             .formatted(maxMessageBytes));
         }
         if (transfer.getMore() && parts == null) {
-            parts = new ByteArrayOutputStream();
+            parts = new PartialMessage();
         }
         if (parts != null) {
             connection.reservePartial(payload.remaining());
-            parts.write(payload.array(), payload.arrayOffset(), payload.remaining());
+            parts.append(payload);
         }
         if (!transfer.getMore()) {
-            ByteBuffer message = parts == null ? payload : ByteBuffer.wrap(parts.toByteArray());
+            ByteBuffer message = parts == null ? payload : parts.join();
             finishDelivery();
             handle(delivery, () -> onMessage(delivery, MessageSections.parse(message)));
         }
@@ -157,7 +156,7 @@ abstract class ReceivingLink extends Amqp10Link {
         }
     }
 
-    private void dropParts() {
+    final void dropParts() {
         connection.releasePartial(parts == null ? 0 : parts.size());
         parts = null;
         current = null;

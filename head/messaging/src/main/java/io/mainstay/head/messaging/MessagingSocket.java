@@ -372,7 +372,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
         channel().flush();
         if (listed != null && channel().isWritable() && !hasBufferedOutput()) {
-            listed.client.onOutputWritten();
+            listed.client.onOutputWritten(queuedOutputBytes());
         }
         if (isClosing()) {
             continueClosing();
@@ -380,6 +380,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             close();
         } else {
             applyBackpressure();
+            activity.watchdog.watch();
         }
     }
 

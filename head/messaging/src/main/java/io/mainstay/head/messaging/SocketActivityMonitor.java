@@ -26,6 +26,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     private static final int CHECKS_PER_TIMEOUT = 6;
 
     private final MessagingSocket socket;
+    final LargeMessageWatchdog watchdog;
     final SingleWriterCounter bytesIn = new SingleWriterCounter();
     final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private @Nullable Future<?> timer;
@@ -43,6 +44,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     SocketActivityMonitor(MessagingSocket socket) {
         this.socket = socket;
+        this.watchdog = new LargeMessageWatchdog(socket);
     }
 
     void start(long sendMs, long timeoutMs) {
@@ -109,10 +111,15 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
         try {
             countedInputBytes =
                     inputLimit().grow(countedInputBytes, socket.incompleteInputBytes() + bytes);
+            watchdog.watch();
         } catch (ClientException full) {
             releaseInput(0);
             socket.fail(full);
         }
+    }
+
+    boolean hasLargeInput() {
+        return countedInputBytes > 0;
     }
 
     void releaseInput(long remainingBytes) {
@@ -125,6 +132,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     void stop() {
         setBlocked(false);
+        watchdog.stop();
         if (timer != null) {
             timer.cancel(false);
             timer = null;

@@ -64,7 +64,7 @@ final class BufferGuard extends ReadGate {
         }
         long unread = Math.max(0, channel.bytesBeforeWritable() - connection.flowControlledBytes());
         setPaused(context, unread > maxUnreadBytes);
-        long bytes = unread + connection.incompleteInputBytes();
+        long bytes = unread + connection.incompleteInputBytes() + connection.queuedOutputBytes();
         if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {
             bytesAtLastProgress = bytes;
             stalledSeconds = 0;

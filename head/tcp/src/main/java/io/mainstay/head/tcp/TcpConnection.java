@@ -27,6 +27,11 @@ public interface TcpConnection {
         return 0;
     }
 
+    /// Returns the output that the protocol holds until the client allows it to be sent.
+    default long queuedOutputBytes() {
+        return 0;
+    }
+
     /// Returns the output that the protocol limits with its own flow control, such as deliveries to
     /// a consumer. It does not count as unread, so a slow consumer is neither throttled nor closed.
     default long flowControlledBytes() {
