@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.EOFException;
@@ -143,6 +144,22 @@ class RemotingProtocolTest {
         request.setLanguage(LanguageCode.GO);
         wire.write(request);
         assertThat(wire.nextResponse().getExtFields()).containsEntry("queueId", "3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"uncounted, 2", "counted, 3"})
+    void lastFailureIsDeadLetteredOnAConnectionWithoutLocks(String group, int retries)
+            throws Exception {
+        String topic = "%RETRY%" + group;
+        assertThat(
+                        wire.call(310, sendFields(topic, "DELAY:4") + "&l=2&j=2", "second failure")
+                                .getCode())
+                .isZero();
+        wire.call(310, sendFields(topic, "DELAY:5") + "&l=2&j=" + retries, "third failure");
+
+        assertThat(wire.poll("%DLQ%" + group, 0))
+                .map(StockClients::body)
+                .containsExactly("third failure");
     }
 
     @Test

@@ -138,8 +138,7 @@ final class SendHandler {
         String group = request.text(names.topic()).substring(RocketMqNames.RETRY_PREFIX.length());
         int maxRetries =
                 request.integer(names.maxRetries(), session.groupConfig(group).maxRetries());
-        // Older orderly consumers do not count their last attempt.
-        boolean mayNotCount = request.isBeforeVersion5() || ConsumerState.of(call, group).isOrderly;
+        boolean mayNotCount = request.isBeforeVersion5() || omitsLastAttempt(messages.getFirst());
         boolean isExhausted = messages.getFirst().retries() + (mayNotCount ? 1L : 0L) > maxRetries;
         return session.authorize(group)
                 .thenCompose(
@@ -152,6 +151,13 @@ final class SendHandler {
                                                                 session.send(
                                                                         topic, 0, false,
                                                                         messages)));
+    }
+
+    /// Older orderly consumers do not count their last attempt. The delay level shows that, because
+    /// it is always 3 plus the earlier attempts. The connection's locks do not: the send may go to
+    /// any node.
+    private static boolean omitsLastAttempt(Message message) {
+        return Long.toString(3L + message.retries()).equals(message.property(Message.DELAY_LEVEL));
     }
 
     private static RemotingCommand responseOf(
