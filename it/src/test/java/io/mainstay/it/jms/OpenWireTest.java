@@ -309,6 +309,19 @@ class OpenWireTest extends ActiveMqClientCases {
                 .hasMessageContaining("AMQ_SCHEDULED_REPEAT");
     }
 
+    @Test
+    void repeatsNeedNoDelayOrPeriod() throws Exception {
+        Session session = session();
+        var queue = session.createQueue(name);
+        Message repeated = session.createTextMessage("m");
+        repeated.setIntProperty("AMQ_SCHEDULED_REPEAT", 2);
+        session.createProducer(queue).send(repeated);
+        MessageConsumer consumer = session.createConsumer(queue);
+        for (int i = 0; i < 3; i++) {
+            expect(consumer, "m");
+        }
+    }
+
     private void declareQueueForOneMessage() throws Exception {
         try (var connection = amqp()) {
             connection

@@ -64,7 +64,8 @@ final class OpenWireSendMapper {
         long delay = takeNumber("AMQ_SCHEDULED_DELAY", Long.MIN_VALUE, MAX_DELAY_MS);
         periodMs = takeNumber("AMQ_SCHEDULED_PERIOD", 0, MAX_DELAY_MS);
         repeats = (int) takeNumber("AMQ_SCHEDULED_REPEAT", 0, MAX_REPEATS);
-        delayMs = delay > 0 ? delay : periodMs;
+        // Only scheduled messages are repeated, so repeats get the shortest delay.
+        delayMs = delay > 0 ? delay : Math.max(periodMs, repeats > 0 ? 1 : 0);
         if (repeats() > 0 && properties.containsKey(PublishId.PUBLISHER_HEADER)) {
             // The repeats would be dropped as duplicates.
             throw OpenWireRules.unsupported(
@@ -97,7 +98,7 @@ final class OpenWireSendMapper {
 
     /// Returns how many copies follow the first one.
     int repeats() {
-        return isScheduled() ? repeats : 0;
+        return repeats;
     }
 
     /// @param copy 0 to [#repeats]
