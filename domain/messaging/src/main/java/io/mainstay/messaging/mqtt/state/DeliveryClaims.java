@@ -14,9 +14,6 @@ final class DeliveryClaims {
     /// Covers the progress of the other members until the messages of a failed node are requeued.
     private static final int SHARED_WORDS = 8_192;
 
-    /// The size beyond which a bitmap does not grow while memory is short.
-    private static final int MIN_WORDS = 16;
-
     private static final int WORD_HEAP_BYTES = 80;
 
     private record Bitmap(long queue, TreeMap<Long, Long> words) {}
@@ -24,8 +21,21 @@ final class DeliveryClaims {
     private final TreeMap<Long, Bitmap> byOwner = new TreeMap<>();
     private long wordCount;
 
+    /// The words beyond [#SESSION_WORDS] of all bitmaps. The limit on subscriptions bounds the rest.
+    private long extraWordCount;
+
+    /// Whether a shared subscription may claim more messages. If its bitmap cannot grow, they must
+    /// wait, because forgetting a claim early could deliver a message twice.
+    boolean hasRoom(long share, long limitBytes) {
+        Bitmap bitmap = byOwner.get(share);
+        return bitmap == null
+                || bitmap.words.size() < SESSION_WORDS
+                || bitmap.words.size() >= SHARED_WORDS
+                || extraWordCount * WORD_HEAP_BYTES < limitBytes;
+    }
+
     /// @return false if the message was claimed before
-    boolean claim(SessionChange.FromQueue source, boolean isShared, boolean isMemoryShort) {
+    boolean claim(SessionChange.FromQueue source, boolean isShared) {
         Bitmap bitmap = byOwner.get(source.owner());
         if (bitmap == null || bitmap.queue != source.queue()) {
             remove(source.owner());
@@ -37,10 +47,11 @@ final class DeliveryClaims {
         long word = bitmap.words.getOrDefault(index, 0L);
         if (word == 0) {
             int maxWords = isShared ? SHARED_WORDS : SESSION_WORDS;
-            if (bitmap.words.size() >= (isMemoryShort ? MIN_WORDS : maxWords)) {
+            if (bitmap.words.size() >= maxWords) {
                 bitmap.words.pollFirstEntry();
             } else {
                 wordCount++;
+                extraWordCount += bitmap.words.size() >= SESSION_WORDS ? 1 : 0;
             }
         }
         bitmap.words.put(index, word | bit);
@@ -49,12 +60,20 @@ final class DeliveryClaims {
 
     void remove(long owner) {
         Bitmap removed = byOwner.remove(owner);
-        wordCount -= removed == null ? 0 : removed.words.size();
+        if (removed != null) {
+            count(removed.words.size(), -1);
+        }
+    }
+
+    private void count(int words, int sign) {
+        wordCount += (long) sign * words;
+        extraWordCount += (long) sign * Math.max(0, words - SESSION_WORDS);
     }
 
     void clear() {
         byOwner.clear();
         wordCount = 0;
+        extraWordCount = 0;
     }
 
     long bytes() {
@@ -78,7 +97,7 @@ final class DeliveryClaims {
             for (int left = in.count(1); left > 0; left--) {
                 words.put(in.number(), in.number());
             }
-            wordCount += words.size();
+            count(words.size(), 1);
         }
     }
 }

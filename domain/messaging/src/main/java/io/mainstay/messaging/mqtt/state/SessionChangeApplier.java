@@ -53,7 +53,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
                             ? update(session, () -> session.incoming.remove(packetId))
                             : ChangeResult.of(Status.NOT_FOUND);
             case SessionChange.Stage stage ->
-                    hasRoom(session, stage)
+                    hasRoom(session, stage) && canClaim(session, stage)
                             ? ChangeResult.ok(
                                     stage.messages().stream()
                                             .map(each -> stage(session, each))
@@ -107,7 +107,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
     private boolean hasRoom(SessionChange.@Nullable Will will) {
         long maxBytes = state.limitBytes + state.limitBytes / 4;
         return will == null
-                || (state.sessionBytes() < maxBytes
+                || (state.sessionBytes() - state.claims.bytes() < maxBytes
                         && state.outbox.bytes() < maxBytes
                         && (!will.message().retain() || state.retained.bytes() < maxBytes));
     }
@@ -170,11 +170,28 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
         return state.stagedBytes() < (isSmall ? state.limitBytes : maxBytes);
     }
 
+    /// An empty stage is a probe, which stands for all shared subscriptions of the session.
+    private boolean canClaim(StoredSession session, SessionChange.Stage stage) {
+        if (stage.messages().isEmpty()) {
+            return session.subscriptions().stream()
+                    .filter(StoredSubscription::isShared)
+                    .allMatch(share -> state.claims.hasRoom(share.id(), state.limitBytes));
+        }
+        for (SessionChange.Outgoing outgoing : stage.messages()) {
+            if (outgoing.source() instanceof SessionChange.FromQueue source
+                    && source.owner() != session.id
+                    && !state.claims.hasRoom(source.owner(), state.limitBytes)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private long stage(StoredSession session, SessionChange.Outgoing outgoing) {
         StagedDelivery delivery = outgoing.delivery();
         switch (outgoing.source()) {
             case SessionChange.FromQueue source -> {
-                if (!state.claims.claim(source, source.owner() != session.id, state.isFull())) {
+                if (!state.claims.claim(source, source.owner() != session.id)) {
                     return 0;
                 }
             }

@@ -29,6 +29,7 @@ class MqttMachineTest {
     private final MqttMachine machine = new MqttMachine();
     private final MqttMachine restored = new MqttMachine();
     private long timeMs;
+    private int batchNumber;
 
     private BatchReply apply(MqttCommand command) {
         timeMs += 10;
@@ -132,6 +133,40 @@ class MqttMachineTest {
         assertThat(apply(new MqttCommand.Batch(1, 7, 1, LIMIT_BYTES, operations)).results())
                 .map(ChangeResult::isOk)
                 .containsExactly(true, true, true, true, true, false, true, true);
+    }
+
+    private ChangeResult write(long limitBytes, SessionChange change) {
+        var operations = List.of(new MqttCommand.Operation(1, change));
+        return apply(new MqttCommand.Batch(1, 7, ++batchNumber, limitBytes, operations))
+                .results()
+                .getFirst();
+    }
+
+    private ChangeResult deliver(long limitBytes, long share, long sequence) {
+        var outgoing =
+                new SessionChange.Outgoing(
+                        new StagedDelivery(1, message(), List.of()),
+                        new SessionChange.FromQueue(share, 1, sequence));
+        ChangeResult result = write(limitBytes, new SessionChange.Stage(List.of(outgoing)));
+        write(limitBytes, new SessionChange.CompleteOutgoing(1));
+        return result;
+    }
+
+    @Test
+    void sharedSubscriptionWaitsAtTheLimitAndForgetsNoDelivery() {
+        write(
+                LIMIT_BYTES,
+                new SessionChange.Connect(new VhostId("/", 0), "c", "u", false, true, 0, null));
+        long share = write(LIMIT_BYTES, subscribe("$share/g/a", 2)).values().getFirst();
+        long sequence = 0;
+        while (deliver(LIMIT_BYTES, share, sequence).isOk()) {
+            sequence += Long.SIZE;
+            assertThat(sequence).isLessThan(10_000);
+        }
+        assertThat(write(LIMIT_BYTES, new SessionChange.Stage(List.of())).status())
+                .isEqualTo(ChangeResult.Status.FULL);
+        assertThat(deliver(2 * LIMIT_BYTES, share, 0).values()).containsExactly(0L);
+        assertThat(deliver(2 * LIMIT_BYTES, share, sequence).values()).containsExactly(1L);
     }
 
     @Test
