@@ -122,11 +122,7 @@ class MqttLoginTest {
             safe.resume("safe");
             safe.subscribe("safe/code", 1);
             safe.disconnect();
-            var name =
-                    Pattern.compile("mqtt-subscription-safe-[0-9a-z]+")
-                            .matcher(node.asRoot("rabbitmq", "GET", "/api/queues", ""));
-            assertThat(name.find()).isTrue();
-            String queue = name.group();
+            String queue = queueOf("safe");
             assertThatThrownBy(() -> plug.createChannel().basicGet(queue, true))
                     .hasStackTraceContaining("reply-code=403");
             assertThatThrownBy(() -> plug.createChannel().queueBind(queue, "amq.topic", "plug.x"))
@@ -137,6 +133,56 @@ class MqttLoginTest {
             try (var root = factory.newConnection()) {
                 assertThat(root.createChannel().queuePurge(queue).getMessageCount()).isZero();
             }
+        }
+    }
+
+    private static String queueOf(String clientId) throws Exception {
+        var name =
+                Pattern.compile("mqtt-subscription-" + clientId + "-[0-9a-z]+")
+                        .matcher(node.asRoot("rabbitmq", "GET", "/api/queues", ""));
+        assertThat(name.find()).isTrue();
+        return name.group();
+    }
+
+    @Test
+    void restrictedOperatorCannotUseASessionQueueOverHttp() throws Exception {
+        node.createUser("op", "OPERATOR", "default");
+        node.permit("op");
+        try (var vault = as(ROOT)) {
+            vault.resume("vault");
+            vault.subscribe("vault/code", 1);
+            String queue = queueOf("vault");
+            String contents = "/api/queues/%2F/" + queue + "/contents";
+            assertThat(node.http("op", "rabbitmq", "DELETE", contents, "").status()).isEqualTo(204);
+            permitTopics("op", "^op[.]");
+            assertThat(node.http("op", "rabbitmq", "DELETE", contents, "").body())
+                    .contains("ACCESS_REFUSED");
+            node.api("op", "GET /messaging/queues/" + queue + "/messages", "", 403);
+            node.api("op", "DELETE /messaging/queues/" + queue, "", 403);
+        }
+    }
+
+    @Test
+    void sessionDoesNotAdoptTheQueueOfAnotherClient() throws Exception {
+        try (var first = as(ROOT);
+                var late = as(ROOT);
+                var amqp = node.amqp(ROOT, "/")) {
+            first.resume("first");
+            late.resume("late");
+            first.subscribe("first", 1);
+            String previous = queueOf("first");
+            long id = Long.parseLong(previous.substring(previous.lastIndexOf('-') + 1), 36);
+            // The wills of other tests may take ids between those of the two sessions.
+            var channel = amqp.createChannel();
+            for (long next = id + 1; next <= id + 5; next++) {
+                channel.queueDeclare(
+                        "mqtt-subscription-late-" + Long.toString(next, 36),
+                        true,
+                        false,
+                        false,
+                        Map.of("x-mqtt-owner", next, "x-message-ttl", 0));
+            }
+            assertThat(late.subscribe("late", 1)).isEqualTo("SUBACK 87");
         }
     }
 

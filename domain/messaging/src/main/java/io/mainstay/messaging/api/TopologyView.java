@@ -31,6 +31,20 @@ public interface TopologyView {
     /// the virtual host is denied everything.
     boolean isPermitted(String user, String vhost, Operation operation, String resource);
 
+    /// Like [#isPermitted], but the queue of an MQTT subscription needs [#hasFullPermissions]: its
+    /// messages would bypass topic permissions.
+    default boolean isPermittedOutsideMqtt(
+            String user, String vhost, Operation operation, String resource) {
+        return isPermitted(user, vhost, operation, resource)
+                && (!isMqttQueue(vhost, resource) || hasFullPermissions(user, vhost));
+    }
+
+    default boolean isMqttQueue(String vhost, String name) {
+        return vhost(vhost) instanceof VhostView found
+                && found.queue(name) instanceof QueueView queue
+                && queue.arguments().get(QueueView.MQTT_OWNER) != null;
+    }
+
     /// Returns whether a user may configure, write and read everything in a virtual host. A policy
     /// can move the messages of any queue, so it needs that much.
     default boolean hasFullPermissions(String user, String vhost) {

@@ -7,7 +7,6 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
-import io.mainstay.messaging.api.VhostView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +79,7 @@ public final class ClientPermissions<E extends Exception> {
 
     public void checkQueue(Operation operation, String name) throws E {
         checkPermission(operation, "queue", name);
-        if (!allowsMqttQueues && isMqttQueue(name) && !isUnrestricted()) {
+        if (!allowsMqttQueues && topology.view().isMqttQueue(vhost, name) && !isUnrestricted()) {
             throw refused(
                     "%s access to MQTT subscription queue '%s' in vhost '%s'"
                             .formatted(operationName(operation), name, vhost));
@@ -90,12 +89,6 @@ public final class ClientPermissions<E extends Exception> {
     /// Call it for an MQTT connection, which cannot name the queues of other sessions. Over other protocols, those queues would bypass topic permissions.
     public void allowMqttQueues() {
         allowsMqttQueues = true;
-    }
-
-    private boolean isMqttQueue(String name) {
-        return topology.view().vhost(vhost) instanceof VhostView found
-                && found.queue(name) instanceof QueueView queue
-                && queue.arguments().get(QueueView.MQTT_OWNER) != null;
     }
 
     /// Whether the user has all permissions in the virtual host, and no topic permissions.

@@ -133,7 +133,8 @@ public final class LeaderQueueAccess implements MqttQueues {
     @Override
     public void delete(String vhost, String name) {
         if (view().vhost(vhost) instanceof VhostView found
-                && found.queue(name) instanceof QueueView queue) {
+                && found.queue(name) instanceof QueueView queue
+                && queue.arguments().get(QueueView.MQTT_OWNER) != null) {
             var _ =
                     messaging
                             .topology()

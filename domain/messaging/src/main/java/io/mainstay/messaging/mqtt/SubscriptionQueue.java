@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientConsumer;
+import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.message.FieldTable;
@@ -65,7 +66,9 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
 
     /// May miss a queue that another node has just declared.
     boolean exists() {
-        return vhost() instanceof VhostView vhost && vhost.queue(name) != null;
+        return vhost() instanceof VhostView vhost
+                && vhost.queue(name) instanceof QueueView queue
+                && isOwn(queue);
     }
 
     private Map<Long, BindingView> bindingsById() {
@@ -80,14 +83,35 @@ final class SubscriptionQueue implements ClientConsumer.Listener {
         return bindings;
     }
 
-    private CompletableFuture<QueueView> declare() {
+    private FieldTable arguments() {
         // A session's new connection waits until the old one has returned its messages.
-        FieldTable arguments =
-                FieldTable.EMPTY
-                        .with("x-queue-type", "classic")
-                        .with("x-single-active-consumer", owner == session.id())
-                        .with(QueueView.MQTT_OWNER, owner);
-        return session.client.topology().ensureQueue(name, true, false, false, arguments);
+        return FieldTable.EMPTY
+                .with("x-queue-type", "classic")
+                .with("x-single-active-consumer", owner == session.id())
+                .with(QueueView.MQTT_OWNER, owner);
+    }
+
+    /// A queue that another client has declared differently could expose or drop the messages.
+    private boolean isOwn(QueueView queue) {
+        return queue.durable()
+                && !queue.autoDelete()
+                && !queue.isExclusive()
+                && queue.arguments().equals(arguments());
+    }
+
+    private CompletableFuture<QueueView> declare() {
+        return session.client
+                .topology()
+                .ensureQueue(name, true, false, false, arguments())
+                .thenCompose(this::requireOwn);
+    }
+
+    private CompletableFuture<QueueView> requireOwn(QueueView queue) {
+        if (isOwn(queue)) {
+            return completedFuture(queue);
+        }
+        String reason = "Queue '%s' was not declared by MQTT: delete it".formatted(name);
+        return CompletableFuture.failedFuture(new ClientException(Kind.ACCESS_REFUSED, reason));
     }
 
     CompletableFuture<?> bind(StoredSubscription subscription) {

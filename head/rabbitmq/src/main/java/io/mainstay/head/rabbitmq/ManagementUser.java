@@ -100,7 +100,7 @@ record ManagementUser(
         String resourceName = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;
         if (!isAdministrator()
                 && !operates(vhost)
-                && !view.isPermitted(name, vhost, operation, resourceName)) {
+                && !view.isPermittedOutsideMqtt(name, vhost, operation, resourceName)) {
             AuditLog.denied(
                     name,
                     "%s on '%s' in vhost '%s'".formatted(operation, resourceName, vhost),

@@ -39,7 +39,8 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
     boolean authorize(String vhost, Operation operation, String resource) {
         return !request.principal().isBound()
                 || require(
-                        isOpen(vhost) || view.isPermitted(user(), vhost, operation, resource),
+                        isOpen(vhost)
+                                || view.isPermittedOutsideMqtt(user(), vhost, operation, resource),
                         "%s '%s' in virtual host '%s'"
                                 .formatted(
                                         operation.name().toLowerCase(Locale.ROOT),

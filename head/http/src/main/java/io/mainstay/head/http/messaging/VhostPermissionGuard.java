@@ -30,7 +30,8 @@ final class VhostPermissionGuard {
         }
         String name = request.pathParam(0);
         TopologyView view = messaging.topology().view();
-        if (!view.isPermitted(request.principal().name(), vhost.name(), Operation.READ, name)) {
+        if (!view.isPermittedOutsideMqtt(
+                request.principal().name(), vhost.name(), Operation.READ, name)) {
             request.denyByAcl("read queue '%s' in virtual host '%s'".formatted(name, vhost.name()));
             return false;
         }
