@@ -26,6 +26,7 @@ class ExplicitNumbersTest {
                     "HistorySampler",
                     "PublishOutcomeAggregator",
                     "MessageProperties",
+                    "ProtocolCounters",
                     "RoutePriority",
                     "SampleRing",
                     "TrafficCounters");
