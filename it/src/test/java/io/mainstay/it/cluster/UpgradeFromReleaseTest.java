@@ -279,13 +279,15 @@ class UpgradeFromReleaseTest {
 
     @Test
     void stompIsRefusedUntilFinalize() throws Exception {
-        try (TestCluster<NodeProcess> cluster = startReleased(1, "stomp.enabled=true")) {
-            assertThat(cluster.node(1).terminate()).isTrue();
-            cluster.node(1).restart(JavaProcess.sameClasspath());
+        try (TestCluster<NodeProcess> cluster = startReleased(3, "stomp.enabled=true")) {
+            awaitThreeDataNodes(cluster);
+            upgrade(cluster, 1);
             int port = cluster.node(1).port("stomp");
             try (var client = new RawStompClient(port)) {
                 assertThat(client.tryConnect("").body()).contains("finalize");
             }
+            upgrade(cluster, 2);
+            upgrade(cluster, 3);
             Conditions.await(
                     "finalize",
                     Workload.DEADLINE,
