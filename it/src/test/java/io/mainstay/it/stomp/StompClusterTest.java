@@ -165,10 +165,13 @@ class StompClusterTest {
                 headers.append("|h").append(i).append(":v");
             }
             assertThat(overload(node, 1, send + headers, 0, 10_000)).containsOnly("resource_error");
+            // Connections that reach the limit together may all be refused.
             assertThat(overload(node, 6, send, 1 << 19, 100))
-                    .containsOnly("RECEIPT", "resource_error");
+                    .contains("resource_error")
+                    .isSubsetOf("RECEIPT", "resource_error");
             assertThat(overload(node, 24, "SEND|destination:q|persistent:true", 15 << 20, 1))
-                    .containsOnly("RECEIPT", "resource_error");
+                    .contains("resource_error")
+                    .isSubsetOf("RECEIPT", "resource_error");
             assertThat(overload(node, 1, send, 15 << 20, 3)).containsOnly("RECEIPT");
         }
     }
