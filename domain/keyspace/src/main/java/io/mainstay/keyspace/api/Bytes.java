@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /// A byte string that compares by content, for use as a map key. Arguments and stored values are
-/// bare arrays, which saves an object each. No array is modified once it has been passed on.
+/// bare arrays, which saves an object each. No array is modified once it is shared.
 public record Bytes(byte[] array) implements Comparable<Bytes> {
 
     /// Encodes each character as one byte.

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// Selects the keys that a database gives up at the memory limit. `LRM` is "least recently
+/// Selects the keys that a database evicts at the memory limit. `LRM` is "least recently
 /// modified": reads are not in the raft log, so replicas could not agree on LRU or LFU.
 public enum EvictionPolicy implements NumberedEnum {
     NOEVICTION(0),

@@ -31,7 +31,7 @@ interface KeyspaceHost {
     /// Returns the group that stands in for the keyspace's until that exists.
     RaftGroup meta();
 
-    /// Gives up the leadership of the keyspace.
+    /// Resigns as leader of the keyspace.
     void resign();
 
     void runInBackground(Runnable task);

@@ -53,17 +53,17 @@ public final class StreamOffsetDecoder extends AbstractDescribedTypeDecoder<Desc
 
     @Override
     public DescribedType readValue(InputStream stream, StreamDecoderState state) {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("Frames are decoded only from buffers");
     }
 
     @Override
     public void skipValue(InputStream stream, StreamDecoderState state) {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("Frames are decoded only from buffers");
     }
 
     @Override
     public DescribedType[] readArrayElements(
             InputStream stream, StreamDecoderState state, int count) {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("Frames are decoded only from buffers");
     }
 }
