@@ -380,6 +380,14 @@ class TeamsTest {
                 .doesNotContain("ledger");
         call("shop-op", "rabbitmq", "GET /api/queues/bank", "", 401);
         call("shop-op", "rabbitmq-metrics", "GET /metrics/per-object", "", 403);
+        node.createUser("scraper", "VIEWER", "shop");
+        for (String user : new String[] {"shop-op", "scraper"}) {
+            assertThat(call(user, "rabbitmq", "GET /metrics", "", 200))
+                    .contains("rabbitmq_queue_messages")
+                    .doesNotContain("ledger", "bank");
+            call(user, "rabbitmq", "GET /metrics/per-object", "", 401);
+            call(user, "rabbitmq", "GET /metrics/detailed", "", 401);
+        }
         api("shop-op", "GET /messaging/queues?vhost=bank", "", 403);
         api("shop-op", "PUT /messaging/vhosts/more", "", 403);
 

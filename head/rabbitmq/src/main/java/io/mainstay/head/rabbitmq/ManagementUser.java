@@ -76,6 +76,12 @@ record ManagementUser(
         return isAdministrator() || tags.contains(UserTags.MONITORING);
     }
 
+    /// Whether the user may read the node's totals, which name nothing in any virtual host.
+    boolean canMonitorTotals() {
+        return isMonitor()
+                || UserTags.of(principal.role(), principal.tags()).contains(UserTags.MONITORING);
+    }
+
     boolean isPolicymaker() {
         return isAdministrator() || tags.contains(UserTags.POLICYMAKER);
     }

@@ -56,7 +56,9 @@ final class RabbitNodeCalls {
                         r -> r.respondList(List.of())),
                 ManagementRoute.get("/api/auth", RequiredUserTag.NONE, RabbitNodeCalls::auth),
                 ManagementRoute.get(
-                        RabbitMetrics.PATH, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics),
+                        RabbitMetrics.PATH,
+                        RequiredUserTag.MONITORING_TOTALS,
+                        RabbitNodeCalls::metrics),
                 ManagementRoute.get(
                         RabbitMetrics.PER_OBJECT,
                         RequiredUserTag.MONITORING,

@@ -6,6 +6,8 @@ enum RequiredUserTag {
     NONE(""),
     MANAGEMENT("Not management user"),
     MONITORING("Not monitor user"),
+    /// Like [#MONITORING], but also met by a user that is bound to namespaces.
+    MONITORING_TOTALS("Not monitor user"),
     POLICYMAKER("User not authorised to access object"),
     ADMINISTRATOR("Not administrator user");
 
@@ -20,6 +22,7 @@ enum RequiredUserTag {
             case NONE -> true;
             case MANAGEMENT -> caller.hasManagementAccess();
             case MONITORING -> caller.isMonitor();
+            case MONITORING_TOTALS -> caller.canMonitorTotals();
             case POLICYMAKER -> caller.isPolicymaker();
             case ADMINISTRATOR -> caller.isAdministrator();
         };
