@@ -235,6 +235,7 @@
     <!-- Number of JVMs that run a module's test classes. Modules whose tests mostly wait set it higher. -->
     <test.forks>1</test.forks>
     <test.timeout>20m</test.timeout>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- Set to true to build the program without compiling the tests. -->
     <tests.compile.skip>false</tests.compile.skip>
     <!-- Flags for test JVMs. A module can override them. -->
@@ -457,6 +458,7 @@
           <configuration>
             <argLine>${test.jvm.args} ${test.jvm.tiers} ${test.jvm.hashing} -Dmainstay.patience=4</argLine>
             <forkCount>${test.forks}</forkCount>
+            <reportsDirectory>${test.reports}</reportsDirectory>
             <!-- With two JVMs the order matters: the slowest classes must not run last. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>

@@ -14,6 +14,8 @@
   <properties>
     <!-- Two JVMs per core: these tests wait about half of the time. -->
     <test.forks>4</test.forks>
+    <!-- Also in long runs: each class loads other clients, so C2 only takes CPU from the nodes. -->
+    <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
   </properties>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-server</artifactId><scope>test</scope></dependency>

@@ -2,6 +2,7 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /// Kills the node with SIGKILL while clients register. Every registration acknowledged with 204
 /// must survive.
 class KillUnderLoadTest {
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 1;
+    private static final int ROUNDS = TestScale.of(1, 10, 50);
     private static final int CLIENTS = 4;
     private static final int MAX_ACKNOWLEDGED_PER_ROUND = 100;
 

@@ -2,6 +2,7 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
@@ -23,7 +24,7 @@ import java.util.Set;
 /// Tests a real node with users: CLI commands, stock clients, restarts and kills.
 class UsersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 1;
+    private static final int ROUNDS = TestScale.of(1, 10, 50);
 
     @TempDir Path directory;
 

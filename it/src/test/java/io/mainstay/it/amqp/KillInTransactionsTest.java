@@ -8,6 +8,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Kills the node with SIGKILL while transactions of several megabytes are committed. Each queue
 /// must have all of a transaction or none of it, and all of it if the commit was acknowledged.
 class KillInTransactionsTest {
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 1;
+    private static final int ROUNDS = TestScale.of(1, 6, 30);
     private static final int PUBLISHERS = 2;
     private static final int MESSAGES = 24;
     private static final int BYTES = 64 << 10;

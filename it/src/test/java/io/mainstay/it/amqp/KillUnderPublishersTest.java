@@ -10,6 +10,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -35,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 /// confirmed message must be delivered afterwards, in order, and no acknowledged message may
 /// return. (A power failure may lose transient messages and the last acks.)
 class KillUnderPublishersTest {
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
+    private static final int ROUNDS = TestScale.of(2, 10, 50);
     private static final int PUBLISHERS = 3;
     private static final int MAX_CONFIRMED_PER_ROUND = 2_000;
     private static final int MAX_UNCONFIRMED = 500;

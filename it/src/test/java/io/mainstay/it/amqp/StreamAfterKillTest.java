@@ -11,6 +11,7 @@ import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.Envelope;
 import com.rabbitmq.client.MessageProperties;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -30,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Kills the node with SIGKILL while one client publishes to a stream and another reads it. Every
 /// message that was read must keep its offset, and every confirmed message must survive.
 class StreamAfterKillTest {
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 20 : 1;
+    private static final int ROUNDS = TestScale.of(1, 5, 20);
     private static final int CONFIRMED_PER_ROUND = 5_000;
     private static final int WINDOW = 500;
     private static final String STREAM = "stream";

@@ -3,6 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.zookeeper.ZooKeeperClients;
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int FAULTS = Integer.getInteger("faults", LONG ? 100 : 1);
+    private static final int FAULTS = Integer.getInteger("faults", TestScale.of(1, 9, 100));
     private static final int LOCK_HANDOVERS = LONG ? 500 : 100;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

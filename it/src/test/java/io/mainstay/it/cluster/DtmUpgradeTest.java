@@ -2,6 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.upgrade.Release;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.network.TestHost;
@@ -30,11 +31,7 @@ class DtmUpgradeTest {
 
     @Test
     void aDelayThatFormatLevel4CannotStoreIsRejected() throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        String released =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(directory, "ee71b888")
-                        : program + "/lib/*";
+        String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodeCluster cluster =
                 new ThreeNodeCluster(

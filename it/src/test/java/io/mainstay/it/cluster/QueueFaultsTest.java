@@ -7,6 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultConsumer;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -34,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 @ExtendWith(ClusterPermit.class)
 class QueueFaultsTest {
 
-    private static final int FAULTS = Integer.getInteger("faults", 400);
+    private static final int FAULTS = Integer.getInteger("faults", TestScale.ofLong(20, 400));
     private static final int QUEUES = 3;
     private static final int PER_SECOND = 300;
     private static final int MIN_CONFIRMED = 1_250 * FAULTS;

@@ -2,6 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.network.NamespaceNetwork;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 @ExtendWith(ClusterPermit.class)
 class RegistryFaultsTest {
 
-    private static final int FAULTS = Integer.getInteger("faults", 400);
+    private static final int FAULTS = Integer.getInteger("faults", TestScale.ofLong(20, 400));
 
     /// Whether to cut links with proxies even where network namespaces are available.
     private static final boolean PROXIED = Boolean.getBoolean("proxied");

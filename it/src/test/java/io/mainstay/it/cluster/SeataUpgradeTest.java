@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.transactions.SeataFixture;
+import io.mainstay.it.upgrade.Release;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.network.TestHost;
@@ -29,11 +30,7 @@ class SeataUpgradeTest {
 
     @Test
     void transactionsAndSagasEndInEveryStageOfAnUpgrade() throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        String released =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(directory, "ee71b888")
-                        : program + "/lib/*";
+        String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodeCluster cluster =
                         new ThreeNodeCluster(

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.transactions.FakeBranchService;
+import io.mainstay.it.upgrade.Release;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -111,11 +112,7 @@ class TeamsClusterTest {
 
     @Test
     void teamsStayApartThroughAnUpgradeFailoversAndARestore() throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        String released =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(directory, "ee71b888")
-                        : program + "/lib/*";
+        String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         nodes =
                 open(new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true"))

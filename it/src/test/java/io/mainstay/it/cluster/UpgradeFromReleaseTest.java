@@ -15,6 +15,7 @@ import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.nacos.NamingApi;
 import io.mainstay.it.rocketmq.RemotingWireClient;
 import io.mainstay.it.stomp.RawStompClient;
+import io.mainstay.it.upgrade.Release;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,14 +44,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Rolls three nodes from the last release to this commit, with load on AMQP, Kafka, ZooKeeper, the
+/// Rolls three nodes from each release to this commit, with load on AMQP, Kafka, ZooKeeper, the
 /// registry and sagas. One node is rolled back on the way. The load continues after `finalize`.
-///
-/// Builds the release from the history, unless `-Dmainstay.released` names its `.build/program`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class UpgradeFromReleaseTest {
 
-    private static final String RELEASE_0_2_0 = "ee71b888";
     private static final int MESSAGES_PER_SECOND = 50;
 
     @TempDir Path directory;
@@ -56,12 +56,8 @@ class UpgradeFromReleaseTest {
     private static String releasedClasspath;
 
     @BeforeAll
-    static void buildRelease(@TempDir Path sources) throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        releasedClasspath =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(sources, RELEASE_0_2_0)
-                        : program + "/lib/*";
+    static void buildRelease() throws Exception {
+        releasedClasspath = Release.V0_2_0.classpath();
     }
 
     /// Until then three nodes host all data, and a node's replicas move together.
@@ -436,9 +432,11 @@ class UpgradeFromReleaseTest {
         cluster.node(node).restart(JavaProcess.sameClasspath());
     }
 
-    @Test
-    void loadedClusterIsUpgradedWithoutLoss() throws Exception {
-        String released = releasedClasspath;
+    @ParameterizedTest
+    @EnumSource
+    void loadedClusterIsUpgradedWithoutLoss(Release release) throws Exception {
+        String released = release.classpath();
+        boolean raisesFormat = release.formatLevel() < FormatLevel.NEWEST;
         String present = JavaProcess.sameClasspath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodeCluster cluster =
@@ -459,7 +457,10 @@ class UpgradeFromReleaseTest {
                 workloads.forEach(Workload::awaitProgress);
 
                 restart(cluster, queue, workloads, 2, present);
-                assertThat(finalizeAt(nodes.getLast()).err()).contains("Upgrade these nodes first");
+                if (raisesFormat) {
+                    assertThat(finalizeAt(nodes.getLast()).err())
+                            .contains("Upgrade these nodes first");
+                }
                 restart(cluster, queue, workloads, 2, released);
                 for (int node = 0; node < nodes.size(); node++) {
                     restart(cluster, queue, workloads, node, present);
@@ -482,9 +483,14 @@ class UpgradeFromReleaseTest {
                 assertThat(queue.violations).isEmpty();
             }
             nodes.getLast().terminate();
-            assertThatThrownBy(() -> nodes.getLast().restart(released))
-                    .hasMessageFindingMatch(
-                            "later release|start the release that wrote it|a snapshot has state of machine 23");
+            if (raisesFormat) {
+                assertThatThrownBy(() -> nodes.getLast().restart(released))
+                        .hasMessageFindingMatch(
+                                "later release|start the release that wrote it|a snapshot has state of machine 23");
+            } else {
+                nodes.getLast().restart(released);
+                cluster.awaitHealth();
+            }
         }
     }
 

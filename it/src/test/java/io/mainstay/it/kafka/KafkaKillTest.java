@@ -2,6 +2,7 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
 /// committed offsets.
 class KafkaKillTest {
 
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 1;
+    private static final int ROUNDS = TestScale.of(1, 6, 30);
     private static final int PARTITIONS = 3;
     private static final String TOPIC = "survivors";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

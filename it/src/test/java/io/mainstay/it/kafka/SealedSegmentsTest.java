@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
-import io.mainstay.it.cluster.EarlierBuild;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.it.upgrade.Release;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -131,13 +131,8 @@ class SealedSegmentsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void releasedDirectoryIsConvertedAndThenRejectedByThatRelease(@TempDir Path sources)
-            throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        String released =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(sources, "ee71b888")
-                        : program + "/lib/*";
+    void releasedDirectoryIsConvertedAndThenRejectedByThatRelease() throws Exception {
+        String released = Release.V0_2_0.classpath();
         try (NodeProcess node =
                 NodeProcess.start(
                         Path.of(System.getProperty("java.home"), "bin", "java"),

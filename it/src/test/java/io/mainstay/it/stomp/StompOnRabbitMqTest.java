@@ -20,8 +20,8 @@ class StompOnRabbitMqTest extends StompCases {
 
     @BeforeAll
     static void start(@TempDir Path home) throws IOException {
-        assumeTrue(ReferenceRabbitMq.isAvailable(), "skipped: RabbitMQ is missing");
-        rabbit = ReferenceRabbitMq.start(home, Plugin.STOMP, Plugin.WEB_STOMP);
+        assumeTrue(ReferenceRabbitMq.isVersion4Available(), "skipped: RabbitMQ is missing");
+        rabbit = ReferenceRabbitMq.startVersion4(home, Plugin.STOMP, Plugin.WEB_STOMP);
     }
 
     @Override

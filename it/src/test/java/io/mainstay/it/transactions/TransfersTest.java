@@ -3,6 +3,7 @@ package io.mainstay.it.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -34,8 +35,8 @@ import java.util.Map;
 class TransfersTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int TRANSFERS = LONG ? 6_000 : 200;
-    private static final int KILLS = LONG ? 12 : 1;
+    private static final int TRANSFERS = TestScale.of(200, 2_000, 6_000);
+    private static final int KILLS = TestScale.of(1, 4, 12);
     private static final int CLERKS = 8;
     private static final Duration TIMEOUT = Duration.ofMinutes(LONG ? 15 : 3);
     private static final JsonMapper JSON = JsonMapper.builder().build();

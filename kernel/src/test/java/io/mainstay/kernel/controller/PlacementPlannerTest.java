@@ -9,6 +9,7 @@ import io.mainstay.kernel.controller.PlanInput.Node;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.platform.sim.TestScale;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 class PlacementPlannerTest {
-    private static final int SEEDS = Boolean.getBoolean("mainstay.long") ? 1_000 : 20;
+    private static final int SEEDS = TestScale.of(20, 200, 1_000);
     private static final long GIB = 1L << 30;
 
     private static PlannedCluster cluster(int size) {

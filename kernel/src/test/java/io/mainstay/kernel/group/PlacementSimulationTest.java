@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.kernel.group.PlacementSimulation.IntentBug;
 import io.mainstay.kernel.group.PlacementSimulation.Summary;
 import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.platform.sim.TestScale;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
 class PlacementSimulationTest {
     @Test
     void sixNodesLoseNothing() {
-        run(6, 10_000, Boolean.getBoolean("mainstay.long") ? 40 : 1);
+        run(6, 10_000, TestScale.of(1, 5, 40));
     }
 
     @Test

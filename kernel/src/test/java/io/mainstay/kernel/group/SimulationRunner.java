@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.platform.sim.TestScale;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
@@ -10,7 +12,7 @@ import java.util.function.Supplier;
 public final class SimulationRunner {
 
     /// Multiplies the number of seeds in a long run.
-    private static final int SEED_MULTIPLIER = Boolean.getBoolean("mainstay.long") ? 40 : 1;
+    private static final int SEED_MULTIPLIER = TestScale.of(1, 4, 40);
 
     private SimulationRunner() {}
 

@@ -17,12 +17,12 @@ import java.util.concurrent.TimeoutException;
 /// throw one of its documented exceptions, within a cap on allocated heap and on CPU time. A
 /// failure shows the input.
 ///
-/// The property `mainstay.long` runs a hundred times as many inputs, and `mainstay.fuzz-seed`
+/// `--long` runs ten times as many inputs and `--soak` a hundred. The property `mainstay.fuzz-seed`
 /// selects other ones.
 public final class Fuzzer {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private static final int FACTOR = Boolean.getBoolean("mainstay.long") ? 100 : 1;
+    private static final int FACTOR = TestScale.of(1, 10, 100);
 
     /// Thread CPU time, so a busy machine does not count against it.
     private static final Duration MAX_CPU = Duration.ofSeconds(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
+import io.mainstay.platform.sim.TestScale;
 import io.netty.util.internal.PlatformDependent;
 
 import org.junit.jupiter.api.Test;
@@ -172,12 +173,12 @@ class FaultsUnderLoadTest {
                 });
     }
 
-    /// Runs for an hour; `-Dmainstay.soak-minutes=5` shortens it. Sends only a few hundred requests
-    /// per second, to leave CPU for other work.
+    /// Runs for a minute, for an hour with `--soak`, or for `-Dmainstay.soak-minutes`. Sends only a
+    /// few hundred requests per second, to leave CPU for other work.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void memoryStaysFlat() throws Exception {
-        long minutes = Long.getLong("mainstay.soak-minutes", 60);
+        long minutes = Long.getLong("mainstay.soak-minutes", TestScale.ofLong(1, 60));
         long untilNanos = System.nanoTime() + minutes * 60_000_000_000L;
         withFaults(
                 gateway -> {

@@ -39,6 +39,14 @@ public final class ReferenceRabbitMq implements AutoCloseable {
                             .getOrDefault(
                                     "RABBITMQ_PROGRAM", "/usr/lib/rabbitmq/bin/rabbitmq-server"));
 
+    /// The same for tests that need RabbitMQ 4. The default is where `.ci/run --long` installs it.
+    private static final Path PROGRAM_4 =
+            Path.of(
+                    System.getenv()
+                            .getOrDefault(
+                                    "RABBITMQ_PROGRAM",
+                                    "/opt/mainstay-rabbitmq/bin/rabbitmq-server"));
+
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
     /// A plugin that serves another protocol on a port of its own.
@@ -75,7 +83,21 @@ public final class ReferenceRabbitMq implements AutoCloseable {
         return Files.isExecutable(PROGRAM) || Integer.getInteger(ADDRESS, 0) != 0;
     }
 
+    public static boolean isVersion4Available() {
+        return Files.isExecutable(PROGRAM_4) || Integer.getInteger(ADDRESS, 0) != 0;
+    }
+
     public static ReferenceRabbitMq start(Path home, Plugin... extraPlugins) throws IOException {
+        return start(PROGRAM, home, extraPlugins);
+    }
+
+    public static ReferenceRabbitMq startVersion4(Path home, Plugin... extraPlugins)
+            throws IOException {
+        return start(PROGRAM_4, home, extraPlugins);
+    }
+
+    private static ReferenceRabbitMq start(Path program, Path home, Plugin... extraPlugins)
+            throws IOException {
         int running = Integer.getInteger(ADDRESS, 0);
         if (running != 0 && extraPlugins.length == 0) {
             return new ReferenceRabbitMq(running, Integer.getInteger(API, 0), null, Map.of());
@@ -105,7 +127,7 @@ public final class ReferenceRabbitMq implements AutoCloseable {
         Path plugins = home.resolve("plugins");
         Files.writeString(plugins, enabled.toString());
         Map<String, String> environment = new HashMap<>();
-        environment.put("PATH", PROGRAM.getParent() + ":" + System.getenv("PATH"));
+        environment.put("PATH", program.getParent() + ":" + System.getenv("PATH"));
         environment.put("HOME", home.toString());
         environment.put("RABBITMQ_NODENAME", "differential-" + port + "@localhost");
         environment.put("RABBITMQ_NODE_PORT", Integer.toString(port));
@@ -123,7 +145,7 @@ public final class ReferenceRabbitMq implements AutoCloseable {
         environment.put("ERL_EPMD_ADDRESS", "127.0.0.1");
         environment.put("ERL_EPMD_PORT", Integer.toString(ReservedPorts.reserve()));
         ProcessBuilder builder =
-                new ProcessBuilder(PROGRAM.toString())
+                new ProcessBuilder(program.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(home.resolve("log").toFile());
         builder.environment().putAll(environment);
