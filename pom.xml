@@ -541,6 +541,26 @@
         <module>it/fixtures/nacos-frameworks</module>
       </modules>
     </profile>
+    <!-- Runs tests on the output of an earlier build. Otherwise each build shades the client again,
+         which recompiles its dependents and invalidates the start cache of the test nodes. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <maven.gitcommitid.skip>true</maven.gitcommitid.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <mdep.skip>true</mdep.skip>
+        <protoc.skip>true</protoc.skip>
+        <tests.compile.skip>true</tests.compile.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><artifactId>maven-shade-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- All static checks: formatting, Error Prone, nullness and dependency rules. `./mainstay test` enables this profile. -->
     <profile>
       <id>full</id>
