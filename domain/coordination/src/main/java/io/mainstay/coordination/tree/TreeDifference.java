@@ -10,6 +10,8 @@ import java.util.List;
 /// actual changes are unknown. Znodes that were created and deleted in between are not reported.
 final class TreeDifference {
 
+    private final ZnodeTree oldTree;
+    private final ZnodeTree newTree;
     private final List<TreeChange> changes = new ArrayList<>();
 
     /// Subtrees that are in both trees and have not been compared yet.
@@ -17,12 +19,15 @@ final class TreeDifference {
 
     private record Pair(String path, Znode before, Znode now) {}
 
-    private TreeDifference() {}
+    private TreeDifference(ZnodeTree oldTree, ZnodeTree newTree) {
+        this.oldTree = oldTree;
+        this.newTree = newTree;
+    }
 
     /// Returns the changes in zxid order, as far as the znodes' stats reveal it. Visits every
     /// znode.
     static List<TreeChange> between(ZnodeTree before, ZnodeTree now) {
-        TreeDifference difference = new TreeDifference();
+        TreeDifference difference = new TreeDifference(before, now);
         difference.pending.push(new Pair(ZnodePath.ROOT, before.root(), now.root()));
         while (!difference.pending.isEmpty()) {
             Pair next = difference.pending.pop();
@@ -71,7 +76,7 @@ final class TreeDifference {
         int first = changes.size();
         TreeCursor cursor = new TreeCursor(path, top);
         for (Znode node = cursor.next(); node != null; node = cursor.next()) {
-            changes.add(new TreeChange(TreeChange.Kind.DELETED, cursor.path(), node, zxid));
+            add(TreeChange.Kind.DELETED, cursor.path(), node, zxid);
         }
         Collections.reverse(changes.subList(first, changes.size()));
     }
@@ -79,7 +84,17 @@ final class TreeDifference {
     private void addCreations(String path, Znode top) {
         TreeCursor cursor = new TreeCursor(path, top);
         for (Znode node = cursor.next(); node != null; node = cursor.next()) {
-            changes.add(new TreeChange(TreeChange.Kind.CREATED, cursor.path(), node, node.czxid()));
+            add(TreeChange.Kind.CREATED, cursor.path(), node, node.czxid());
         }
+    }
+
+    /// Adds a creation or deletion, with the latest known ACL of the parent.
+    private void add(TreeChange.Kind kind, String path, Znode node, long zxid) {
+        String parentPath = ZnodePath.parent(path);
+        Znode parent = newTree.find(parentPath);
+        if (parent == null) {
+            parent = oldTree.find(parentPath);
+        }
+        changes.add(new TreeChange(kind, path, node, zxid, parent == null ? null : parent.acl()));
     }
 }

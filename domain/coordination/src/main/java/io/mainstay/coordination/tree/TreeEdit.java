@@ -55,7 +55,7 @@ public final class TreeEdit {
         count++;
         dataBytes += node.dataLength();
         digest += ZnodeDigest.of(path, node);
-        changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
+        changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid, parent.acl()));
         return node;
     }
 
@@ -68,7 +68,8 @@ public final class TreeEdit {
             root = copyPath(root, path, node);
             count++;
             digest += ZnodeDigest.of(path, node);
-            changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
+            ZnodeAcl parentAcl = requireZnode(ZnodePath.parent(path)).acl();
+            changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid, parentAcl));
             return;
         }
         replace(path, before, node.with(before.children()));
@@ -86,7 +87,7 @@ public final class TreeEdit {
         count--;
         dataBytes -= node.dataLength();
         digest -= ZnodeDigest.of(path, node);
-        changes.add(new TreeChange(TreeChange.Kind.DELETED, path, node, zxid));
+        changes.add(new TreeChange(TreeChange.Kind.DELETED, path, node, zxid, parent.acl()));
     }
 
     public Znode setData(String path, byte @Nullable [] data, int version) {

@@ -105,7 +105,7 @@ public final class WatchManager implements TreeListener {
         synchronized (lock) {
             if (table.count() > 0) {
                 for (TreeChange change : changes) {
-                    fireWatches(current, change);
+                    fireWatches(change);
                 }
             }
             tree = current;
@@ -127,17 +127,17 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    private void fireWatches(ZnodeTree current, TreeChange change) {
+    private void fireWatches(TreeChange change) {
         String path = change.path();
         switch (change.kind()) {
             case CREATED -> {
                 fireDataWatches(event(WatchEvent.Kind.CREATED, path, change), 0);
-                fireChildWatches(current, path, change.zxid());
+                fireChildWatches(change);
             }
             case DELETED -> {
                 fireDataWatches(
                         event(WatchEvent.Kind.DELETED, path, change), WatchKind.CHILDREN.bit);
-                fireChildWatches(current, path, change.zxid());
+                fireChildWatches(change);
             }
             case DATA -> fireDataWatches(event(WatchEvent.Kind.DATA_CHANGED, path, change), 0);
         }
@@ -147,13 +147,12 @@ public final class WatchManager implements TreeListener {
         return new WatchEvent(kind, path, change.zxid(), change.node().acl());
     }
 
-    private void fireChildWatches(ZnodeTree current, String path, long zxid) {
-        String parent = ZnodePath.parent(path);
-        Znode node = table.count(parent) == 0 ? null : current.find(parent);
-        // If the parent was deleted too, its watchers get that event instead.
-        if (node != null) {
+    private void fireChildWatches(TreeChange change) {
+        String parent = ZnodePath.parent(change.path());
+        ZnodeAcl acl = change.parentAcl();
+        if (acl != null && table.count(parent) > 0) {
             WatchEvent event =
-                    new WatchEvent(WatchEvent.Kind.CHILDREN_CHANGED, parent, zxid, node.acl());
+                    new WatchEvent(WatchEvent.Kind.CHILDREN_CHANGED, parent, change.zxid(), acl);
             int oneShotKinds = WatchKind.CHILDREN.bit;
             table.fire(
                     parent,

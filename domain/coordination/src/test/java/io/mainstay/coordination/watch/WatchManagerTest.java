@@ -8,6 +8,8 @@ import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,30 @@ class WatchManagerTest {
         TreeEdit edit = new TreeEdit(before, before.zxid() + 1, 0);
         changes.accept(edit);
         return edit.tree();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void childWatchFiresForTheLastChildOfADeletedParent(boolean bySnapshot) {
+        create("/a");
+        create("/a/last");
+        watches.readChildren("/a", ann, node -> true);
+        RecordingWatcher persistent = new RecordingWatcher();
+        watches.add("/a", WatchKind.PERSISTENT, persistent);
+
+        Consumer<TreeEdit> multi =
+                edit -> {
+                    edit.delete("/a/last");
+                    edit.delete("/a");
+                };
+        if (bySnapshot) {
+            watches.onReplaced(edited(watches.tree(), multi));
+        } else {
+            change(multi);
+        }
+
+        assertThat(ann.take()).containsExactly("CHILDREN_CHANGED /a");
+        assertThat(persistent.take()).containsExactly("CHILDREN_CHANGED /a", "DELETED /a");
     }
 
     @Test

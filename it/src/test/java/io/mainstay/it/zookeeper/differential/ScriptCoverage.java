@@ -37,7 +37,13 @@ final class ScriptCoverage {
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
     void add(List<String> transcript) {
+        boolean inMulti = false;
         for (String line : transcript) {
+            if (!EVENT.matcher(line).find()) {
+                inMulti = line.startsWith(": 14 ", 1);
+            } else if (inMulti) {
+                count("multi event ", EVENT.matcher(line));
+            }
             count("request ", REQUEST.matcher(line));
             count("error ", ERROR.matcher(line));
             count("event ", EVENT.matcher(line));
@@ -68,6 +74,7 @@ final class ScriptCoverage {
                         REQUESTS.stream().map(number -> "request " + number),
                         ERRORS.stream().map(number -> "error " + number),
                         EVENTS.stream().map(number -> "event " + number),
+                        EVENTS.stream().map(number -> "multi event " + number),
                         WATCHES.keySet().stream().map(kind -> "watch " + kind))
                 .flatMap(names -> names)
                 .forEach(name -> rare.put(name, counts.getOrDefault(name, 0)));

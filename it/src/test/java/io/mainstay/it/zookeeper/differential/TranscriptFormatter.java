@@ -7,6 +7,7 @@ import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.Create2Response;
 import org.apache.zookeeper.proto.CreateResponse;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -86,7 +88,7 @@ final class TranscriptFormatter {
             case OpCode.setACL -> stat(read(new SetACLResponse(), in).getStat());
             case OpCode.getACL -> {
                 GetACLResponse got = read(new GetACLResponse(), in);
-                yield got.getAcl() + " " + stat(got.getStat());
+                yield acl(got.getAcl()) + " " + stat(got.getStat());
             }
             case OpCode.getChildren -> sorted(read(new GetChildrenResponse(), in).getChildren());
             case OpCode.getChildren2 -> {
@@ -106,10 +108,11 @@ final class TranscriptFormatter {
                 yield results.toString();
             }
             default -> {
-                for (int left = length; left > 0; left--) {
-                    in.readByte("");
+                byte[] body = new byte[length];
+                for (int i = 0; i < length; i++) {
+                    body[i] = in.readByte("");
                 }
-                yield length + " bytes";
+                yield data(body);
             }
         };
     }
@@ -132,14 +135,24 @@ final class TranscriptFormatter {
         };
     }
 
-    private static String data(byte[] data) {
-        return data == null ? "null" : data.length + " B";
+    /// ZooKeeper expands the scheme `auth` to the client's identities in the order of a hash set.
+    private static String acl(List<ACL> entries) {
+        List<String> texts = entries.stream().map(entry -> entry.toString().strip()).toList();
+        boolean isExpanded =
+                entries.stream().allMatch(entry -> entry.getId().getScheme().equals("digest"));
+        return isExpanded ? sorted(texts) : texts.toString();
     }
 
+    private static String data(byte[] data) {
+        return data == null ? "null" : "0x" + HexFormat.of().formatHex(data);
+    }
+
+    /// ZooKeeper lists names in the order of a hash set.
     private static String sorted(Collection<String> names) {
         return names.stream().sorted().toList().toString();
     }
 
+    /// Omits `ctime` and `mtime`, which come from each server's clock.
     private String stat(Stat stat) {
         return "{c=%s m=%s p=%s v=%d cv=%d av=%d owner=%s length=%d children=%d}"
                 .formatted(

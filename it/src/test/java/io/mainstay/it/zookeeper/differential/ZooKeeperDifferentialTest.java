@@ -29,7 +29,8 @@ import java.util.concurrent.Future;
 class ZooKeeperDifferentialTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int SCRIPTS = LONG ? 3_000 : 80;
+    private static final int SCRIPTS =
+            Boolean.getBoolean("mainstay.soak") ? 4_000 : LONG ? 1_000 : 80;
     private static final int STEPS = 80;
     private static final int PARALLELISM = 16;
 

@@ -41,12 +41,16 @@ final class ZooKeeperRequestGenerator {
     private static final String[] INVALID_PATHS = {
         "x", "//", "/a/", "/a//b", "/./a", "/a/..", "/\u0001"
     };
+    private static final String[] SUBTREE = {"/m", "/m/n", "/m/n/o"};
     private static final int MAX_LEARNT = 8;
     private static final long TTL_MS = 10_000_000;
 
     private final Random random;
     private final String root;
     private final List<String> learnt = new ArrayList<>();
+
+    /// The number of znodes of [#SUBTREE] that exist.
+    private int subtreeDepth;
 
     /// @param root the parent of all znodes that are created
     ZooKeeperRequestGenerator(Random random, String root) {
@@ -111,7 +115,12 @@ final class ZooKeeperRequestGenerator {
 
     private byte[] data() {
         int length = random.nextInt(6) - 1;
-        return length < 0 ? null : new byte[length];
+        if (length < 0) {
+            return null;
+        }
+        byte[] data = new byte[length];
+        random.nextBytes(data);
+        return data;
     }
 
     private int version() {
@@ -218,6 +227,39 @@ final class ZooKeeperRequestGenerator {
                             new RemoveWatchesRequest(path(), 1 + random.nextInt(5)));
             default -> new Request(OpCode.addWatch, new AddWatchRequest(path(), random.nextInt(2)));
         };
+    }
+
+    /// Returns a request that sets a watch on the subtree of [#subtreeMulti].
+    Request subtreeWatch() {
+        String path = root + SUBTREE[random.nextInt(SUBTREE.length)];
+        return switch (random.nextInt(5)) {
+            case 0 -> new Request(OpCode.addWatch, new AddWatchRequest(path, random.nextInt(2)));
+            case 1 -> new Request(OpCode.exists, new ExistsRequest(path, true));
+            default -> new Request(OpCode.getChildren, new GetChildrenRequest(path, true));
+        };
+    }
+
+    /// Returns a valid multi that creates, changes and deletes a chain of znodes, often one of them
+    /// several times. Most of the multis of [#next] fail, and so fire no watch.
+    Request subtreeMulti() {
+        List<Op> parts = new ArrayList<>();
+        for (int i = random.nextInt(6); i >= 0; i--) {
+            int choice = random.nextInt(5);
+            if (subtreeDepth == 0 || (choice < 2 && subtreeDepth < SUBTREE.length)) {
+                int perms = random.nextInt(4) == 0 ? Perms.ALL & ~Perms.READ : Perms.ALL;
+                parts.add(
+                        Op.create(
+                                root + SUBTREE[subtreeDepth++],
+                                data(),
+                                List.of(new ACL(perms, Ids.ANYONE_ID_UNSAFE)),
+                                CreateMode.PERSISTENT));
+            } else if (choice < 4) {
+                parts.add(Op.delete(root + SUBTREE[--subtreeDepth], -1));
+            } else {
+                parts.add(Op.setData(root + SUBTREE[random.nextInt(subtreeDepth)], data(), -1));
+            }
+        }
+        return new Request(OpCode.multi, new MultiOperationRecord(parts));
     }
 
     private Request multi() {

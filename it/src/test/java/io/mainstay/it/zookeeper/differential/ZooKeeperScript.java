@@ -68,7 +68,11 @@ final class ZooKeeperScript {
             while (script.transcript.size() < steps) {
                 Client client = script.clients[script.random.nextInt(CLIENTS)];
                 try {
-                    script.step(client);
+                    if (seed % 4 == 3) {
+                        script.multiStep(client);
+                    } else {
+                        script.step(client);
+                    }
                 } catch (EOFException | SocketException closed) {
                     script.openNewSession(
                             client, script.lastRequest + " -> the connection is closed");
@@ -80,6 +84,13 @@ final class ZooKeeperScript {
             }
         }
         return script.transcript;
+    }
+
+    /// One script in four consists of these steps, which compare the watch events of multis.
+    private void multiStep(Client client) throws IOException {
+        ZooKeeperRequestGenerator.Request request =
+                random.nextInt(3) == 0 ? requests.subtreeMulti() : requests.subtreeWatch();
+        send(client, request.type(), request.record());
     }
 
     private void step(Client client) throws IOException {
