@@ -22,7 +22,7 @@ final class PathFilters {
             @Override
             public @Nullable DirectResponse before(FilterContext context) {
                 String path = change.apply(context.request());
-                context.request().path(path.startsWith("/") ? path : "/" + path);
+                context.request().rewritePath(path.startsWith("/") ? path : "/" + path);
                 return null;
             }
         };
@@ -40,7 +40,8 @@ final class PathFilters {
                     public @Nullable DirectResponse before(FilterContext context) {
                         GatewayRequest request = context.request();
                         if (context.markPrefixed()) {
-                            request.path(prefix.toPath(request.variables()) + request.path());
+                            request.rewritePath(
+                                    prefix.toPath(request.variables()) + request.path());
                         }
                         return null;
                     }

@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The request line and headers of one request, which filters modify in place. Owned by the
@@ -20,6 +22,7 @@ public final class GatewayRequest {
     private final String originalPath;
     private final @Nullable String originalQuery;
     private String path;
+    private List<String> earlierPaths = List.of();
     private @Nullable String query;
     private @Nullable PathTokens tokens;
     private @Nullable QueryParameters parameters;
@@ -95,6 +98,22 @@ public final class GatewayRequest {
     public void path(String value) {
         path = value;
         tokens = null;
+    }
+
+    /// Sets the path, and adds the current one to [#earlierPaths].
+    public void rewritePath(String value) {
+        if (earlierPaths.isEmpty()) {
+            earlierPaths = new ArrayList<>(2);
+        }
+        if (!earlierPaths.contains(path)) {
+            earlierPaths.add(path);
+        }
+        path(value);
+    }
+
+    /// Returns the distinct paths that filters have rewritten, oldest first.
+    public List<String> earlierPaths() {
+        return earlierPaths;
     }
 
     public @Nullable String query() {

@@ -143,7 +143,8 @@ public final class PredicateFactory {
         Pattern pattern = args.pattern("regexp");
         args.rejectUnknown();
         if (pattern == null) {
-            return request -> request.fields().has(name);
+            // As in Spring Cloud Gateway, a header without a value counts as absent.
+            return request -> !request.fields().listValues(name).isEmpty();
         }
         Predicate<String> matcher = pattern.asMatchPredicate();
         return request -> request.fields().listValues(name).stream().anyMatch(matcher);

@@ -25,9 +25,7 @@ final class ForwardedHeaders {
 
     private ForwardedHeaders() {}
 
-    /// @param originalPath the path that the client requested
-    static void write(
-            GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
+    static void write(GatewayRequest request, Router router, DownstreamClient from) {
         String client = from.address();
         HeaderFields fields = request.fields();
         boolean trusted = router.isTrustedProxy(client);
@@ -45,9 +43,12 @@ final class ForwardedHeaders {
         String proto = request.secure() ? "https" : "http";
         append(fields, trusted, "X-Forwarded-For", client);
         append(fields, trusted, "X-Forwarded-Proto", proto);
-        String prefix = strippedPrefix(originalPath, request.path());
-        if (!prefix.isEmpty()) {
-            append(fields, trusted, "X-Forwarded-Prefix", prefix);
+        for (String earlierPath : request.earlierPaths()) {
+            String prefix = strippedPrefix(earlierPath, request.path());
+            if (!prefix.isEmpty()) {
+                // An untrusted client's values are already removed.
+                append(fields, true, "X-Forwarded-Prefix", prefix);
+            }
         }
         append(fields, trusted, "X-Forwarded-Port", port);
         String forwardedHost =

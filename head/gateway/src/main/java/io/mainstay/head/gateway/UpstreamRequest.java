@@ -82,7 +82,7 @@ final class UpstreamRequest {
         }
         String host = call.preservesHost() ? request.host() : "";
         savedForwarded = route.breaker() == null ? null : ForwardedHeaders.save(request.fields());
-        ForwardedHeaders.write(request, router, client, originalPath);
+        ForwardedHeaders.write(request, router, client);
         request.fields().remove("host");
         mirror(route, call);
         return new UpstreamDispatcher(

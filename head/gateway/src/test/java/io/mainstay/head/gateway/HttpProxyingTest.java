@@ -208,6 +208,17 @@ class HttpProxyingTest {
     }
 
     @Test
+    void forwardedPrefixListsEveryRemovedPrefix() throws Exception {
+        gateway.route("all", echo.url(), "StripPrefix=1", "PrefixPath=/v2", "StripPrefix=1");
+        gateway.sendAndRead(
+                "GET /a/b/c HTTP/1.1\r\nHost: shop\r\nX-Forwarded-Prefix: /untrusted\r\n\r\n", 1);
+        assertThat(echo.heads().getFirst())
+                .startsWith("GET /b/c ")
+                .contains("X-Forwarded-Prefix: /a,/v2\r\n")
+                .doesNotContain("untrusted");
+    }
+
+    @Test
     void aWebSocketPassesBothWays() throws Exception {
         ScriptedService socket =
                 new ScriptedService(

@@ -2,77 +2,61 @@ package io.mainstay.it.gateway.differential;
 
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
 import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
+import io.mainstay.it.peer.JsonComparison;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/// Formats the parts of an HTTP exchange that must match. Omits what HTTP lets each server choose.
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Describes an HTTP exchange as JSON. Omits what HTTP lets each server choose.
 final class ExchangeNormalizer {
 
-    /// Body framing and hop-by-hop headers.
-    private static final Set<String> IGNORED_REQUEST_HEADERS =
+    /// Each hop chooses its own body framing and connection handling. The test numbers its requests.
+    private static final Set<String> IGNORED_HEADERS =
             Set.of(
                     "content-length",
                     "transfer-encoding",
                     "connection",
-                    RecordingUpstream.NUMBER_HEADER,
-                    "forwarded");
-
-    private static final Set<String> IGNORED_RESPONSE_HEADERS =
-            Set.of("content-length", "transfer-encoding", "connection", "date", "keep-alive");
+                    "keep-alive",
+                    RecordingUpstream.NUMBER_HEADER);
 
     private ExchangeNormalizer() {}
 
-    static String text(@Nullable RecordedRequest seen, Reply reply) {
-        List<String> lines = new ArrayList<>();
-        if (seen == null) {
-            lines.add("service: not asked");
-        } else {
-            lines.add("service: " + seen.method() + " " + target(seen.target()));
-            fields(seen.fields(), IGNORED_REQUEST_HEADERS, "service: ", lines);
-            lines.add("service: body " + seen.body());
-        }
-        lines.add("client: " + reply.status());
-        fields(reply.fields(), IGNORED_RESPONSE_HEADERS, "client: ", lines);
+    static JsonNode describe(@Nullable RecordedRequest seen, Reply reply) {
+        ObjectNode exchange = JsonMapper.shared().createObjectNode();
         if (seen != null) {
-            lines.add("client: body " + reply.body().replaceAll("[to]\\d+$", ""));
+            putHeaders(
+                    seen.fields(),
+                    exchange.putObject("service")
+                            .put("method", seen.method())
+                            .put("target", seen.target())
+                            .put("body", seen.body()));
         }
-        return String.join("\n", lines);
+        // The service's body ends with the request's number.
+        String body = reply.body().replaceAll("[to]\\d+$", "");
+        putHeaders(
+                reply.fields(),
+                exchange.putObject("client").put("status", reply.status()).put("body", body));
+        // The two requests are sent at different times.
+        JsonComparison.maskChosenValues(exchange, Set.of("date"));
+        return exchange;
     }
 
-    /// Decodes the query parameters, because one gateway re-encodes them.
-    private static String target(String target) {
-        int mark = target.indexOf('?');
-        if (mark < 0) {
-            return target;
-        }
-        TreeSet<String> parameters = new TreeSet<>();
-        Arrays.stream(target.substring(mark + 1).split("&"))
-                .map(one -> URLDecoder.decode(one, StandardCharsets.UTF_8))
-                .map(one -> one.endsWith("=") ? one.substring(0, one.length() - 1) : one)
-                .forEach(parameters::add);
-        return target.substring(0, mark) + "?" + String.join("&", parameters);
-    }
-
-    private static void fields(
-            TreeMap<String, List<String>> fields,
-            Set<String> without,
-            String whose,
-            List<String> lines) {
-        fields.forEach(
+    private static void putHeaders(Map<String, List<String>> headers, ObjectNode json) {
+        headers.forEach(
                 (name, values) -> {
-                    if (!without.contains(name)) {
-                        List<String> sorted = new ArrayList<>(values);
-                        sorted.sort(null);
-                        lines.add(whose + name + ": " + sorted);
+                    if (!IGNORED_HEADERS.contains(name)) {
+                        // `Forwarded` has the client's port, which differs for each connection.
+                        json.put(
+                                name,
+                                String.join(" | ", values)
+                                        .replaceAll("(for=\"[\\d.]+):\\d+", "$1:PORT"));
                     }
                 });
     }

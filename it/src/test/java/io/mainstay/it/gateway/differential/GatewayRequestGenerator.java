@@ -28,9 +28,12 @@ final class GatewayRequestGenerator {
                     "Before=2090-01-20T17:42:47.789-07:00[America/Denver]",
                     "Between=2020-01-20T17:42:47.789+01:00[Europe/Berlin], 2021-01-20T17:42:47.789+01:00[Europe/Berlin]",
                     "Version=2",
-                    "Version=1.2+");
+                    "Version=1.2+",
+                    "Header=X-Kind, .*",
+                    "Cookie=taste, .*",
+                    "Query=colour, .*");
 
-    /// Filters, each at `/f/<number>/{segment}/**`.
+    /// Filters, each at `/f/<number>/{segment}/**`. ` & ` separates the filters of one route.
     private static final List<String> FILTERS =
             List.of(
                     "AddRequestHeader=X-Kind, more-{segment}",
@@ -62,7 +65,14 @@ final class GatewayRequestGenerator {
                     "SetStatus=418",
                     "SetStatus=NOT_FOUND",
                     "StripPrefix=2",
-                    "SetRequestUri=http://127.0.0.1:PORT/uri/{segment}?a=b");
+                    "SetRequestUri=http://127.0.0.1:PORT/uri/{segment}?a=b",
+                    "StripPrefix=1 & PrefixPath=/v2 & StripPrefix=1",
+                    "StripPrefix=1 & StripPrefix=1",
+                    "PrefixPath=/v2 & StripPrefix=1 & StripPrefix=2",
+                    "RewritePath=/f/(?<rest>.*), /g/$\\{rest} & StripPrefix=2",
+                    "StripPrefix=1 & SetPath=/{segment}",
+                    "StripPrefix=9",
+                    "SetRequestUri=http://127.0.0.1:PORT/{segment}");
 
     private static final List<String> SEGMENTS =
             List.of("a", "ab", "7", "x-y", "a%20b", "two", "v1", "~u");
@@ -118,7 +128,9 @@ final class GatewayRequestGenerator {
         text.append(indent).append("  predicates:\n");
         predicates.forEach(one -> text.append(indent).append("    - '").append(one).append("'\n"));
         text.append(indent).append("  filters:\n");
-        text.append(indent).append("    - '").append(filter).append("'\n");
+        for (String one : filter.split(" & ", -1)) {
+            text.append(indent).append("    - '").append(one).append("'\n");
+        }
     }
 
     static int kinds() {
@@ -164,6 +176,8 @@ final class GatewayRequestGenerator {
                                             "x=1&colour=re%20d",
                                             "x",
                                             "colour",
+                                            "colour=",
+                                            "x=2&colour=red&x=1&x=2",
                                             "b=2&a=1")));
         }
         String method = pick(List.of("GET", "GET", "POST", "PUT", "DELETE", "HEAD"));
@@ -182,7 +196,20 @@ final class GatewayRequestGenerator {
         field(head, "Accept", "*/*");
         field(head, "User-Agent", "test");
         if (random.nextBoolean()) {
-            field(head, "X-Kind", pick(List.of("1", "12", "red", "a, 5", "x".repeat(70))));
+            field(
+                    head,
+                    "X-Kind",
+                    pick(
+                            List.of(
+                                    "1",
+                                    "12",
+                                    "red",
+                                    "a, 5",
+                                    "",
+                                    ",",
+                                    "\"\"",
+                                    "\"5\"",
+                                    "x".repeat(70))));
         }
         if (clause(kind).startsWith("Version") && random.nextInt(4) > 0) {
             field(head, "X-API-Version", pick(List.of("1.2", "v2", "2.0.0", "3.0")));
@@ -196,6 +223,7 @@ final class GatewayRequestGenerator {
                                     "taste=chocolate",
                                     "a=b; taste=chip",
                                     "taste=salt",
+                                    "taste=",
                                     "other=chip")));
         }
         if (random.nextInt(3) == 0) {
@@ -217,6 +245,9 @@ final class GatewayRequestGenerator {
                                     "Status=204",
                                     "Status=500",
                                     "X-Frame-Options=SAMEORIGIN")));
+        }
+        if (random.nextInt(5) == 0) {
+            field(head, "X-Forwarded-Prefix", "/outer");
         }
         String body = "";
         if (method.equals("POST") || method.equals("PUT")) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
 import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
+import io.mainstay.it.peer.ExpectedDifferences;
+import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -14,21 +16,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.JsonNode;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /// Compares both gateways on fifty requests per predicate and filter, and more until each predicate
 /// has matched and missed often enough.
 ///
-/// [GatewayDeviations] lists the intended differences. The counts are written to
+/// `expected-differences/gateway.txt` lists the differences. The counts are written to
 /// `target/gateway-differential.txt`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringCloudGatewayTest {
@@ -94,8 +94,8 @@ class SpringCloudGatewayTest {
         int each = 50;
         ClauseCoverage tally = new ClauseCoverage();
         GatewayRequestGenerator questions = new GatewayRequestGenerator(seed);
-        Map<String, String> differences = new LinkedHashMap<>();
-        List<String> meant = new ArrayList<>();
+        ExpectedDifferences differences = ExpectedDifferences.load("gateway");
+        int differing = 0;
         int number = 0;
         for (int kind = 0; kind < GatewayRequestGenerator.kinds(); kind++) {
             String about = GatewayRequestGenerator.clause(kind);
@@ -104,33 +104,32 @@ class SpringCloudGatewayTest {
                     i < each || needsMoreRequests(sides, tally, about) && i < MAX_REQUESTS;
                     i++) {
                 RawHttpRequest request = questions.next(kind);
-                String expected = exchange(service, request, theirs, "t" + ++number);
-                boolean held = expected.contains("x-route: [p");
+                JsonNode expected = exchange(service, request, theirs, "t" + ++number);
+                boolean held = expected.at("/client/x-route").asString("").startsWith("p");
                 sides.add(held);
                 tally.recordRequest(about, GatewayRequestGenerator.isPredicate(kind), held);
-                String got = exchange(service, request, ours, "o" + number);
-                if (!expected.equals(got)) {
-                    String reason = GatewayDeviations.reason(request, expected, got);
-                    if (reason.isEmpty()) {
-                        differences.putIfAbsent(
-                                request.route(), describeDifference(request, expected, got));
-                    } else {
-                        meant.add(reason);
-                    }
+                JsonNode got = exchange(service, request, ours, "o" + number);
+                differing += expected.equals(got) ? 0 : 1;
+                // With another status, the rest differs as a consequence.
+                String part =
+                        expected.at("/client/status").equals(got.at("/client/status"))
+                                ? ""
+                                : "/client/status";
+                for (String difference :
+                        JsonComparison.differences(expected.at(part), got.at(part))) {
+                    differences.record(
+                            request.route() + " " + part.replace('/', '.') + difference,
+                            request.head());
                 }
             }
         }
         Files.writeString(
                 Path.of(System.getProperty("basedir", "."), "target", "gateway-differential.txt"),
-                "%d requests, %d differ as they are meant to:%n%s%n%s"
-                        .formatted(
-                                number,
-                                meant.size(),
-                                String.join("\n", new TreeSet<>(meant)),
-                                tally));
+                "%d requests, %d differ%n%s".formatted(number, differing, tally));
         assertThat(tally.undercovered()).as("nothing was shown about them").isEmpty();
-        assertThat(String.join("\n\n", differences.values())).as("seed %d", seed).isEmpty();
-        assertThat(meant).as("most must be equal").hasSizeLessThan(number / 4);
+        // Another seed may miss a listed difference.
+        differences.verify(_ -> seed == 1);
+        assertThat(differing).as("most must be equal").isLessThan(number / 4);
     }
 
     /// Returns whether more requests would improve coverage. They do not for a predicate on a past
@@ -140,25 +139,11 @@ class SpringCloudGatewayTest {
         return sides.size() == 2 && !tally.isEnough(about);
     }
 
-    private static String exchange(
+    private static JsonNode exchange(
             RecordingUpstream service, RawHttpRequest request, int port, String number)
             throws Exception {
         Reply reply = request.send(port, number);
         RecordedRequest seen = service.take(number);
-        return ExchangeNormalizer.text(seen, reply);
-    }
-
-    private static String describeDifference(RawHttpRequest request, String expected, String got) {
-        List<String> theirs = new ArrayList<>(expected.lines().toList());
-        List<String> ours = new ArrayList<>(got.lines().toList());
-        theirs.removeAll(got.lines().toList());
-        ours.removeAll(expected.lines().toList());
-        return "%s%n%s%s%nSpring: %s%nours:   %s"
-                .formatted(
-                        request.route(),
-                        request.head(),
-                        request.body(),
-                        String.join("\n        ", theirs),
-                        String.join("\n        ", ours));
+        return ExchangeNormalizer.describe(seen, reply);
     }
 }
