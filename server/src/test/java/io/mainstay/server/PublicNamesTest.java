@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /// Checks that every released command, flag, key, route, JSON field and client member still exists.
 ///
-/// New names are allowed. A release adds them to the list with `-Dmainstay.record-names=true`.
+/// New names are allowed. A release adds them to the list with `-Dmainstay.record-release=true`.
 /// `ReleasedDataTest` checks metrics and responses, which need a running node.
 class PublicNamesTest {
 
@@ -28,7 +28,7 @@ class PublicNamesTest {
     void everyReleasedNameStillExists() throws IOException {
         Set<String> present = presentNames();
         Set<String> released = new TreeSet<>(Files.readAllLines(RELEASED));
-        if (Boolean.getBoolean("mainstay.record-names")) {
+        if (Boolean.getBoolean("mainstay.record-release")) {
             released.addAll(present);
             Files.write(RELEASED, released);
         }
@@ -58,10 +58,12 @@ class PublicNamesTest {
                         .filter(file -> !file.toString().contains("/internal/"))
                         .toList(),
                 names);
-        ClientApiNames.addProto(
-                MainSources.CLIENTS.resolve(
-                        "protocol/src/main/proto/mainstay/registry/v1/registry.proto"),
-                names);
+        for (String proto :
+                List.of("registry/v1/registry.proto", "configuration/v1/documents.proto")) {
+            ClientApiNames.addProto(
+                    MainSources.CLIENTS.resolve("protocol/src/main/proto/mainstay/" + proto),
+                    names);
+        }
         return names;
     }
 

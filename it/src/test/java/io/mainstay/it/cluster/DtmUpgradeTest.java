@@ -20,8 +20,6 @@ import java.time.Duration;
 import java.util.List;
 
 /// Sends dtm's requests to an upgraded node beside two nodes of 0.2.0.
-///
-/// Builds the release from the history, unless `-Dmainstay.released` names its `.build/program`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DtmUpgradeTest {
 

@@ -21,8 +21,6 @@ import java.util.stream.Collectors;
 
 /// Runs Seata's real client during an upgrade from 0.2.0: beside nodes of that release, at format
 /// level 4 on upgraded nodes, and after `finalize`.
-///
-/// Builds the release from the history, unless `-Dmainstay.released` names its `.build/program`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SeataUpgradeTest {
 

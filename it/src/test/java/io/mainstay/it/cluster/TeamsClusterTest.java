@@ -42,8 +42,6 @@ import java.util.concurrent.TimeUnit;
 /// Upgrades three nodes with users from 0.2.0, and adds two teams that use the same names as
 /// `default`. Each node then crashes while the teams have sessions and transactions open, and a
 /// backup is restored.
-///
-/// Builds the release from the history, unless `-Dmainstay.released` names its `.build/program`.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TeamsClusterTest {
 

@@ -8,8 +8,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
-/// The content of the checked-in data directory of 0.2.0: how it was written, and how it is
+/// The content of a release's checked-in data directory: how it was written, and how it is
 /// verified.
 ///
 /// Everything exists twice, under names that end with its part: [#SNAPSHOT] is in the snapshots,
@@ -19,7 +20,6 @@ final class ReleasedData {
     static final String SNAPSHOT = "snapshot";
     static final String TAIL = "tail";
 
-    static final String RESOURCES = "/release-0.2.0/";
     static final String ARCHIVE = "node.zip.gz";
     static final String NAMES = "names.txt";
 
@@ -30,7 +30,9 @@ final class ReleasedData {
                     "gateway.port=0",
                     "journal.segment-bytes=16MiB",
                     "coordination.max-session-ms=3600000",
-                    "transactions.keep-ms=31536000000");
+                    "transactions.keep-ms=31536000000",
+                    "mqtt.max-session-expiry-seconds=4294967295",
+                    "rocketmq-grpc.enabled=true");
 
     /// State of one kind.
     interface Content {
@@ -39,7 +41,7 @@ final class ReleasedData {
         void verify(NodeClients clients, String part) throws Exception;
     }
 
-    private static final List<Content> ALL =
+    private static final List<Content> SINCE_0_2_0 =
             List.of(
                     new AdminContent(),
                     new QueueContent(),
@@ -49,7 +51,24 @@ final class ReleasedData {
                     new KafkaTransactionContent(),
                     new ShareGroupContent());
 
+    private static final List<Content> SINCE_0_3_0 =
+            List.of(
+                    new TeamContent(),
+                    new NacosContent(),
+                    new KeyspaceContent(),
+                    new MqttContent(),
+                    new JmsContent(),
+                    new RocketMqContent(),
+                    new SealedContent());
+
     private ReleasedData() {}
+
+    private static List<Content> contentOf(Release release) {
+        return switch (release) {
+            case V0_2_0 -> SINCE_0_2_0;
+            case V0_3_0 -> Stream.concat(SINCE_0_2_0.stream(), SINCE_0_3_0.stream()).toList();
+        };
+    }
 
     /// Creates the first user, and leaves ZooKeeper's port open.
     static void createAdministrator(NodeClients clients) throws Exception {
@@ -66,9 +85,9 @@ final class ReleasedData {
                         clients.api("PUT", "users/root/tokens/seata", "").get("token").asString());
     }
 
-    static void write(NodeClients clients, String part) throws Exception {
+    static void write(Release release, NodeClients clients, String part) throws Exception {
         List<Callable<Object>> tasks = new ArrayList<>();
-        for (Content content : ALL) {
+        for (Content content : contentOf(release)) {
             tasks.add(
                     () -> {
                         content.write(clients, part);
@@ -78,9 +97,9 @@ final class ReleasedData {
         runAll(tasks);
     }
 
-    static void verify(NodeClients clients) throws Exception {
+    static void verify(Release release, NodeClients clients) throws Exception {
         List<Callable<Object>> tasks = new ArrayList<>();
-        for (Content content : ALL) {
+        for (Content content : contentOf(release)) {
             for (String part : List.of(SNAPSHOT, TAIL)) {
                 tasks.add(
                         () -> {

@@ -27,31 +27,32 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/// Writes the files that [ReleasedDataTest] opens, with release 0.2.0. Runs only when it is named:
+/// Writes the files that [ReleasedDataTest] opens, with the newest [Release]. Runs only when it is
+/// named:
 ///
 /// ```
-/// git worktree add ../released ee71b888 && ../released/mainstay version
-/// mvn -pl it -am test -Dtest=ReleasedDataMaker -Dsurefire.failIfNoSpecifiedTests=false \
-///     -Dmainstay.released=$PWD/../released/.build/program
+/// mvn -pl it -am verify -Dtest=ReleasedDataMaker -Dsurefire.failIfNoSpecifiedTests=false \
+///     -Dmainstay.record-release=true
 /// ```
-@EnabledIfSystemProperty(named = "mainstay.released", matches = ".+")
+@EnabledIfSystemProperty(named = "mainstay.record-release", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleasedDataMaker {
 
-    private static final Path TARGET = Path.of("src/test/resources" + ReleasedData.RESOURCES);
+    private static final Release RELEASE = List.of(Release.values()).getLast();
+    private static final Path TARGET = Path.of("src/test/resources" + RELEASE.resource(""));
 
     /// Longer than the interval in which a raft group with new entries takes a snapshot.
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(33);
 
     @TempDir Path home;
 
-    private NodeProcess start() {
+    private NodeProcess start() throws IOException, InterruptedException {
         List<String> settings = new ArrayList<>(ReleasedData.SETTINGS);
         settings.addAll(List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000"));
         return NodeProcess.start(
                 JavaProcess.sameJava(),
                 List.of(NodeProcess.C1_ONLY_FLAG),
-                System.getProperty("mainstay.released") + "/lib/*",
+                RELEASE.classpath(),
                 home,
                 settings.toArray(String[]::new));
     }
@@ -65,20 +66,21 @@ class ReleasedDataMaker {
         try (NodeProcess node = start()) {
             NodeClients clients = new NodeClients(node, facts);
             ReleasedData.createAdministrator(clients);
-            ReleasedData.write(clients, ReleasedData.SNAPSHOT);
+            ReleasedData.write(RELEASE, clients, ReleasedData.SNAPSHOT);
             Thread.sleep(SNAPSHOT_INTERVAL);
             node.terminate();
-            List<Path> snapshots = snapshots();
+            List<Path> snapshots = files(".state");
             assertThat(snapshots)
-                    .as("meta, a tree, a service and both data groups")
-                    .hasSizeGreaterThanOrEqualTo(5);
+                    .as("meta, a tree, a service, the keyspace and both data groups")
+                    .hasSizeGreaterThanOrEqualTo(6);
+            assertThat(files(".sealed")).as("sealed segments").isNotEmpty();
 
             // A restart begins the interval again, which leaves time for the tail.
             node.restart();
-            ReleasedData.write(clients, ReleasedData.TAIL);
+            ReleasedData.write(RELEASE, clients, ReleasedData.TAIL);
             backUp(node, kept.resolve("backup"));
             node.kill();
-            assertThat(snapshots()).as("no snapshot has the tail").isEqualTo(snapshots);
+            assertThat(files(".state")).as("no snapshot has the tail").isEqualTo(snapshots);
         }
         Files.move(home.resolve("data"), kept.resolve("data"));
         try (Writer out = Files.newBufferedWriter(kept.resolve("facts.properties"))) {
@@ -97,14 +99,14 @@ class ReleasedDataMaker {
         facts.load(new StringReader(Files.readString(home.resolve("facts.properties"))));
         try (NodeProcess node = start()) {
             NodeClients clients = new NodeClients(node, facts);
-            ReleasedData.verify(clients);
-            Files.write(TARGET.resolve(ReleasedData.NAMES), ServedNames.of(clients));
+            ReleasedData.verify(RELEASE, clients);
+            Files.write(TARGET.resolve(ReleasedData.NAMES), ServedNames.of(RELEASE, clients));
         }
     }
 
-    private List<Path> snapshots() throws IOException {
-        try (Stream<Path> files = Files.walk(home.resolve("data/snapshots"))) {
-            return files.filter(file -> file.toString().endsWith(".state")).sorted().toList();
+    private List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("data"))) {
+            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
         }
     }
 

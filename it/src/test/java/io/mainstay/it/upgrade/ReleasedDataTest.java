@@ -8,6 +8,9 @@ import io.mainstay.testkit.NodeProcess;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.InputStream;
 import java.io.Reader;
@@ -20,18 +23,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 
-/// Opens the data directory of a killed 0.2.0 node, and its backup, with all domains in use.
+/// Opens the data directory of a killed node of each release, and its backup, with all domains in use.
 ///
 /// [ReleasedDataMaker] wrote them. They are never written again: a later release adds its own.
+@ParameterizedClass
+@EnumSource(Release.class)
 class ReleasedDataTest {
+
+    @Parameter Release release;
 
     @TempDir Path directory;
 
     private final Properties facts = new Properties();
 
-    private static InputStream resource(String name) {
+    private InputStream resource(String name) {
         return Objects.requireNonNull(
-                ReleasedDataTest.class.getResourceAsStream(ReleasedData.RESOURCES + name), name);
+                ReleasedDataTest.class.getResourceAsStream(release.resource(name)), name);
     }
 
     @BeforeEach
@@ -51,14 +58,16 @@ class ReleasedDataTest {
         try (NodeProcess node = start(directory);
                 InputStream names = resource(ReleasedData.NAMES)) {
             NodeClients clients = new NodeClients(node, facts);
-            ReleasedData.verify(clients);
+            ReleasedData.verify(release, clients);
             List<String> missing =
                     new ArrayList<>(
                             new String(names.readAllBytes(), StandardCharsets.UTF_8)
                                     .lines()
                                     .toList());
-            missing.removeAll(ServedNames.of(clients));
-            assertThat(missing).as("metrics and JSON fields of 0.2.0 that are gone").isEmpty();
+            missing.removeAll(ServedNames.of(release, clients));
+            assertThat(missing)
+                    .as("metrics and JSON fields of %s that are gone", release)
+                    .isEmpty();
         }
     }
 
@@ -76,7 +85,7 @@ class ReleasedDataTest {
         assertThat(restore.exitCode()).as(restore.toString()).isZero();
         facts.put(NodeClients.RESTORED, "true");
         try (NodeProcess node = start(home)) {
-            ReleasedData.verify(new NodeClients(node, facts));
+            ReleasedData.verify(release, new NodeClients(node, facts));
         }
     }
 }

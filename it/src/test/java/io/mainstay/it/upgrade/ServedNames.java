@@ -4,6 +4,7 @@ import io.mainstay.testkit.TestHttp;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,14 +54,35 @@ final class ServedNames {
                     "coordination/filters",
                     "coordination/counters");
 
+    private static final List<String> ROUTES_SINCE_0_3_0 =
+            List.of(
+                    "access-keys",
+                    "namespaces",
+                    "namespaces/team-tail",
+                    "documents",
+                    "documents/SHOP/tail.yaml",
+                    "documents/SHOP/tail.yaml/versions",
+                    "document-namespaces",
+                    "redis",
+                    "redis/databases/0/keys",
+                    "rocketmq/topics",
+                    "rocketmq/topics/rocket-tail/pending",
+                    "messaging/acls",
+                    "messaging/quotas",
+                    "messaging/topic-settings");
+
     private static final Pattern METRIC = Pattern.compile("(?m)^(mainstay_\\w+)(\\{.*})? ");
     private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
     private ServedNames() {}
 
-    static Set<String> of(NodeClients clients) throws Exception {
+    static Set<String> of(Release release, NodeClients clients) throws Exception {
         Set<String> names = new TreeSet<>();
-        for (String route : ROUTES) {
+        List<String> routes = new ArrayList<>(ROUTES);
+        if (release != Release.V0_2_0) {
+            routes.addAll(ROUTES_SINCE_0_3_0);
+        }
+        for (String route : routes) {
             addFields("field " + route + " ", clients.get(route), names);
         }
         String metrics =

@@ -69,11 +69,6 @@ public enum MachineId {
     private final int number;
     private final int since;
 
-    /// Declares a state machine that earlier releases do not know.
-    MachineId(int number) {
-        this(number, FormatLevel.NEWEST);
-    }
-
     MachineId(int number, int since) {
         this.number = number;
         this.since = since;
