@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.platform.sim.TestScale;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.RawMqttClient;
 import io.mainstay.testkit.TestNode;
@@ -38,7 +39,9 @@ class MqttClusterTest {
                     var atLeast = new NumberedFlow("at-least", 1, 1, 300, ports)) {
                 List<NumberedFlow> flows = List.of(once, shared, atLeast);
                 NodeProcess victim = null;
-                for (int kill = 0; kill < Integer.getInteger("faults", 9); kill++) {
+                for (int kill = 0;
+                        kill < Integer.getInteger("faults", TestScale.ofLong(3, 9));
+                        kill++) {
                     if (victim != null) {
                         victim.restart();
                     }
