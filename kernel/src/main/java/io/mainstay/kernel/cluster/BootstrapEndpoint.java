@@ -59,7 +59,7 @@ final class BootstrapEndpoint {
         }
         JoinHandler handler = joinHandler;
         return handler == null
-                ? reject("The node is starting: try again.")
+                ? reject("The node is starting: " + ClusterJoiner.RETRY_HINT)
                 : handler.onJoinRequest(request);
     }
 

@@ -9,6 +9,7 @@ import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /// Joins a node with an empty data directory to a cluster, with one request to any member.
 /// Repeating the command line starts a node that has joined, and resumes an unfinished join.
@@ -23,6 +25,12 @@ final class ClusterJoiner {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int ATTEMPTS = 5;
+    private static final long RETRY_BACKOFF_MS = 2_000;
+
+    /// Ends the message of a temporary rejection. The response has no other field to tell it from a
+    /// final one.
+    static final String RETRY_HINT = "try again.";
+
     private static final String ID_FILE = "joining";
     private static final int ID_BYTES = 22;
 
@@ -75,8 +83,8 @@ final class ClusterJoiner {
         }
     }
 
-    /// Retries if the connection closes before the response arrives. A busy cluster, or one that is
-    /// electing a leader, may be slow.
+    /// Retries if the connection closes before the response arrives, or the rejection is
+    /// temporary. The member may be busy or starting, or the cluster may be electing a leader.
     private static ByteBuffer sendWithRetries(
             String address, byte[] fingerprint, ByteBuffer request) throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -86,13 +94,28 @@ final class ClusterJoiner {
                         fingerprint,
                         request.duplicate(),
                         TIMEOUT);
-            } catch (PeerCallException | ConnectException | UnknownHostException notRetriable) {
+            } catch (PeerCallException rejected) {
+                if (attempt == ATTEMPTS
+                        || !String.valueOf(rejected.getMessage()).endsWith(RETRY_HINT)) {
+                    throw rejected;
+                }
+                backOff(attempt);
+            } catch (ConnectException | UnknownHostException notRetriable) {
                 throw notRetriable;
             } catch (IOException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
                 }
             }
+        }
+    }
+
+    private static void backOff(int attempt) throws InterruptedIOException {
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS << (attempt - 1));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("Interrupted while joining the cluster");
         }
     }
 

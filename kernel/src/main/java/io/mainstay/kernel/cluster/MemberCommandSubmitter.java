@@ -29,14 +29,19 @@ final class MemberCommandSubmitter {
                         new CommandBatcher.FailureReplyFactory<>() {
                             @Override
                             public MemberOutcome rejected(ProposalOutcome.Rejected refused) {
-                                return new MemberOutcome.Rejected(refused.message());
+                                return new MemberOutcome.Rejected(
+                                        refused.reason() == ProposalOutcome.Reason.UNAVAILABLE
+                                                ? refused.message()
+                                                        + "; "
+                                                        + ClusterJoiner.RETRY_HINT
+                                                : refused.message());
                             }
 
                             @Override
                             public MemberOutcome unknown(String message) {
                                 return new MemberOutcome.Rejected(
-                                        "The outcome of the membership change is unknown (%s); try again."
-                                                .formatted(message));
+                                        "The outcome of the membership change is unknown (%s); %s"
+                                                .formatted(message, ClusterJoiner.RETRY_HINT));
                             }
                         });
     }

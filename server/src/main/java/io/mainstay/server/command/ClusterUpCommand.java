@@ -182,6 +182,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
                     node.log());
         }
         table.print(out);
+        all.forEach(node -> node.notes().forEach(out::println));
         out.println();
         out.println("Next:");
         String server = all.getFirst().addresses().get("http");

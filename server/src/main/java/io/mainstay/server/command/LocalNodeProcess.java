@@ -2,6 +2,7 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.kernel.directory.NodeIdentity;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// One node of [ClusterUpCommand]: a child process with this JVM's executable, flags and class
@@ -33,6 +39,7 @@ final class LocalNodeProcess {
 
     private static final String PEER_PORT = "peer.port";
     private static final int DEFAULT_PEER_PORT = 7000;
+    private static final int MAX_STARTS = 3;
     private static final long POLL_INTERVAL_MS = 100;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
@@ -40,6 +47,12 @@ final class LocalNodeProcess {
     private final String name;
     private final Path home;
     private final Map<String, String> settings;
+
+    /// The keys of the optional listeners' ports that the user did not choose.
+    private final Set<String> movablePorts = new TreeSet<>();
+
+    private final List<String> notes = new ArrayList<>();
+    private List<String> startArguments = List.of();
     private volatile @Nullable Process process;
     private Map<String, String> addresses = Map.of();
 
@@ -58,6 +71,8 @@ final class LocalNodeProcess {
             throws IOException {
         String name = "node-" + number;
         Map<String, String> settings = new LinkedHashMap<>();
+        LocalNodeProcess node =
+                new LocalNodeProcess(name, home.toAbsolutePath().normalize(), settings);
         settings.put("node.id", name);
         int portOffset = PORT_STEP * (number - 1);
         // The first node uses the default ports implicitly, so it skips a protocol whose port
@@ -66,6 +81,9 @@ final class LocalNodeProcess {
             for (HeadFactory head : ServerModules.MAINSTAY.heads()) {
                 for (HeadPort port : head.ports()) {
                     settings.put(port.id() + ".port", "" + (port.defaultPort() + portOffset));
+                    if (head.toleratesPortConflict() && port.enabledByDefault()) {
+                        node.movablePorts.add(port.id() + ".port");
+                    }
                     if (head.isOptInAfterUpgrade() && isUpgraded(home.resolve(name))) {
                         settings.put(port.id() + ".enabled", "false");
                     }
@@ -74,14 +92,40 @@ final class LocalNodeProcess {
         }
         settings.put(PEER_PORT, "" + (DEFAULT_PEER_PORT + portOffset));
         settings.putAll(common);
-        LocalNodeProcess node =
-                new LocalNodeProcess(name, home.toAbsolutePath().normalize(), settings);
+        node.movablePorts.removeAll(common.keySet());
+        node.writeConfig();
+        return node;
+    }
+
+    private void writeConfig() throws IOException {
         StringBuilder yaml = new StringBuilder();
         settings.forEach(
                 (key, value) ->
                         yaml.append(key).append(": ").append(CliJson.write(value)).append('\n'));
-        Files.writeString(node.file(".yaml"), yaml);
-        return node;
+        Files.writeString(file(".yaml"), yaml);
+    }
+
+    /// Lets the node pick free ports in place of those that are in use. Some, such as dtm's, are in
+    /// the ephemeral range, where any outgoing connection on this machine can take them.
+    private void moveTakenPorts() throws IOException {
+        InetAddress address = InetAddress.getByName(settings.getOrDefault("bind", "127.0.0.1"));
+        for (String key : movablePorts) {
+            int port = Integer.parseInt(settings.getOrDefault(key, "0"));
+            try {
+                new ServerSocket(port, 1, address).close();
+            } catch (BindException inUse) {
+                settings.put(key, "0");
+                notes.add(
+                        "%s uses a free port for %s, because %d is in use; see %s"
+                                .formatted(name, key, port, file(".json")));
+            }
+        }
+        writeConfig();
+    }
+
+    /// Returns a message for each port that is not the usual one.
+    List<String> notes() {
+        return notes;
     }
 
     private static boolean isUpgraded(Path data) {
@@ -117,6 +161,7 @@ final class LocalNodeProcess {
 
     /// @param extraArguments additional options for `start`
     void start(List<String> extraArguments) throws IOException {
+        startArguments = extraArguments;
         Files.deleteIfExists(file(".json"));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -141,10 +186,11 @@ final class LocalNodeProcess {
     }
 
     /// Waits for the ready file as long as the process runs. A node whose startup makes no progress
-    /// exits by itself.
+    /// exits by itself. One that finds a port in use is restarted.
     ///
     /// @throws IOException if the process exited; its log has the reason
     void awaitReady() throws IOException, InterruptedException {
+        int starts = 1;
         while (true) {
             if (Files.exists(file(".json"))) {
                 Map<String, String> found = new LinkedHashMap<>();
@@ -156,8 +202,15 @@ final class LocalNodeProcess {
             }
             Process running = process;
             if (running == null || !running.isAlive()) {
-                throw new IOException(
-                        name + " failed to start; see the end of " + log() + " for the reason");
+                if (running == null
+                        || running.exitValue() != ExitCode.CONFLICT
+                        || movablePorts.isEmpty()
+                        || starts++ == MAX_STARTS) {
+                    throw new IOException(
+                            name + " failed to start; see the end of " + log() + " for the reason");
+                }
+                moveTakenPorts();
+                start(startArguments);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }
