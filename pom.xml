@@ -539,6 +539,8 @@
         <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>
+        <module>it/fixtures/nacos-peer</module>
+        <module>it/fixtures/jms-suites</module>
       </modules>
     </profile>
     <!-- Runs tests on the output of an earlier build. Otherwise each build shades the client again,

@@ -130,6 +130,16 @@ public final class ExamplePaths {
         return target("it/fixtures/nacos-frameworks");
     }
 
+    /// Nacos's server; built for long tests only.
+    public static Path nacosPeer() {
+        return target("it/fixtures/nacos-peer");
+    }
+
+    /// The test suites of JORAM and ActiveMQ; built for long tests only.
+    public static Path jmsSuites() {
+        return target("it/fixtures/jms-suites");
+    }
+
     public static Path springCloudAlibaba() {
         return target("examples/spring-cloud-alibaba");
     }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /// Reserves loopback ports for the lifetime of this JVM, so that a process that is about to start
 /// or restart finds its ports free.
@@ -25,16 +26,27 @@ public final class ReservedPorts {
 
     /// Reserves a free port and the one `offset` above it, and returns the lower one.
     public static int reservePair(int offset) {
+        return reserveWith(offset);
+    }
+
+    /// Reserves a free port and those at the given distances from it, and returns the first.
+    public static int reserveWith(int... offsets) {
         while (true) {
-            int lower = reserve();
-            // Without SO_REUSEADDR, the probe also fails for a port that is only reserved.
-            try (Socket probe = new Socket()) {
-                probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), lower + offset));
-            } catch (IOException | IllegalArgumentException unavailable) {
-                continue;
+            int port = reserve();
+            if (IntStream.of(offsets).allMatch(offset -> isFree(port + offset))) {
+                IntStream.of(offsets).forEach(offset -> reserve(port + offset));
+                return port;
             }
-            reserve(lower + offset);
-            return lower;
+        }
+    }
+
+    private static boolean isFree(int port) {
+        // Without SO_REUSEADDR, the probe also fails for a port that is only reserved.
+        try (Socket probe = new Socket()) {
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (IOException | IllegalArgumentException unavailable) {
+            return false;
         }
     }
 
