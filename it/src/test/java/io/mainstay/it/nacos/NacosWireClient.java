@@ -48,6 +48,11 @@ public final class NacosWireClient implements AutoCloseable {
     }
 
     public NacosWireClient setUp() throws InterruptedException {
+        return setUp("config");
+    }
+
+    /// @param module `config` or `naming`
+    NacosWireClient setUp(String module) throws InterruptedException {
         stream =
                 ClientCalls.asyncBidiStreamingCall(
                         newCall(
@@ -73,7 +78,8 @@ public final class NacosWireClient implements AutoCloseable {
         stream.onNext(
                 encode(
                         "ConnectionSetupRequest",
-                        "{'clientVersion':'Nacos-Java-Client:v3.1.1','labels':{'source':'sdk','module':'config'},'abilityTable':{}}"));
+                        "{'clientVersion':'Nacos-Java-Client:v3.1.1','labels':{'source':'sdk','module':'%s'},'abilityTable':{}}"
+                                .formatted(module)));
         awaitPush("SetupAckRequest");
         return this;
     }

@@ -27,6 +27,12 @@ public record NamingApi(String address) {
 
     /// @param request such as `GET /v1/ns/service serviceName=a`, with `'` for `"`
     public TestHttp.Response call(String request) throws Exception {
+        String[] line = encode(request).split(" ", 2);
+        return TestHttp.call(line[0], "http://" + address + "/nacos" + line[1], "", "*/*");
+    }
+
+    /// Returns the method and the path with its encoded query.
+    static String encode(String request) {
         String[] words = request.replace('\'', '"').split(" ", -1);
         String query =
                 Stream.of(words)
@@ -36,8 +42,7 @@ public record NamingApi(String address) {
                                         URLEncoder.encode(word, StandardCharsets.UTF_8)
                                                 .replaceFirst("%3D", "="))
                         .collect(Collectors.joining("&"));
-        return TestHttp.call(
-                words[0], "http://" + address + "/nacos" + words[1] + "?" + query, "", "*/*");
+        return words[0] + " " + words[1] + "?" + query;
     }
 
     public String ok(String request) throws Exception {
