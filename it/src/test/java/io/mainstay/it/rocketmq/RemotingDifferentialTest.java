@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.ExamplePaths;
+import io.mainstay.it.peer.ExpectedDifferences;
+import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.it.rocketmq.stock.ConsumerScenarios;
 import io.mainstay.it.rocketmq.stock.ProducerScenarios;
 import io.mainstay.it.rocketmq.stock.StockClients;
@@ -16,7 +18,6 @@ import io.mainstay.testkit.RocketMqServerProcess;
 
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -25,34 +26,25 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /// Sends the same requests to a node and to RocketMQ 5.3.3, and compares the responses. Also runs the scenarios of [RemotingClientsTest] against RocketMQ.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RemotingDifferentialTest {
-    private static final Set<String> COMPARED_FIELDS =
-            Set.of(
-                    "queueId",
-                    "queueOffset",
-                    "offset",
-                    "nextBeginOffset",
-                    "minOffset",
-                    "maxOffset",
-                    "transactionId");
-
-    /// The bookkeeping of RocketMQ's store, which the protocol page lists.
-    private static final Set<String> IGNORED_PROPERTIES =
-            Set.of("MSG_REGION", "TRACE_ON", "REAL_TOPIC", "REAL_QID", "WAIT", "__transactionId__");
+    /// An id that encodes the server's address and a position in its store, and its clock.
+    private static final Set<String> CHOSEN_VALUES =
+            Set.of("msgId", "ORIGIN_MESSAGE_ID", "storeTimestamp");
 
     @AutoClose private static RocketMqServerProcess real;
     @AutoClose private static EmbeddedNode node;
@@ -94,6 +86,7 @@ class RemotingDifferentialTest {
     @Test
     void randomSendsPullsAndCommits() throws Exception {
         compare(
+                "random",
                 server -> {
                     Random random = new Random(1);
                     List<String> filters =
@@ -142,6 +135,7 @@ class RemotingDifferentialTest {
     @Test
     void boundariesAndErrors() throws Exception {
         compare(
+                "edges",
                 server -> {
                     server.call(310, sendFields("edges", "UNIQ_KEY:a,empty:"), "a");
                     server.call(
@@ -208,17 +202,18 @@ class RemotingDifferentialTest {
 
         assertThat(transcript(real.brokerAddress(), script))
                 .zipSatisfy(
-                        List.of("nextBeginOffset=1", "→ 0 ", "→ 1 "),
-                        (line, part) -> assertThat(line).contains(part));
+                        List.of("\"nextBeginOffset\":\"1\"", "\"code\":0,", "\"code\":1,"),
+                        (step, part) -> assertThat(step.response().toString()).contains(part));
         assertThat(transcript(node.rocketMqAddress(), script))
                 .zipSatisfy(
-                        List.of("nextBeginOffset=0", "→ 23 ", "→ 14 "),
-                        (line, part) -> assertThat(line).contains(part));
+                        List.of("\"nextBeginOffset\":\"0\"", "\"code\":23,", "\"code\":14,"),
+                        (step, part) -> assertThat(step.response().toString()).contains(part));
     }
 
     @Test
     void membersAndLocks() throws Exception {
         compare(
+                "locks",
                 server -> {
                     server.call(310, sendFields("locks", "UNIQ_KEY:a"), "a");
                     server.call(38, "consumerGroup=locks", "");
@@ -247,6 +242,7 @@ class RemotingDifferentialTest {
                         + "&g="
                         + (System.currentTimeMillis() + 60_000);
         compare(
+                "held",
                 server -> {
                     RemotingCommand half = server.wire.call(310, halfFields, "half");
                     server.call(
@@ -275,63 +271,77 @@ class RemotingDifferentialTest {
                 });
     }
 
-    private static void compare(Script script) throws Exception {
-        List<String> expected = transcript(real.brokerAddress(), script);
-        List<String> actual = transcript(node.rocketMqAddress(), script);
-        SoftAssertions softly = new SoftAssertions();
-        for (int i = 0; i < expected.size() && softly.errorsCollected().size() < 10; i++) {
-            softly.assertThat(actual.get(i)).isEqualTo(expected.get(i));
+    /// @param name the first word of the script's entries in the list of differences
+    private static void compare(String name, Script script) throws Exception {
+        List<Step> expected = transcript(real.brokerAddress(), script);
+        List<Step> actual = transcript(node.rocketMqAddress(), script);
+        ExpectedDifferences differences = ExpectedDifferences.load("rocketmq-remoting");
+        for (int i = 0; i < expected.size(); i++) {
+            Step step = expected.get(i);
+            for (String difference :
+                    JsonComparison.differences(step.response(), actual.get(i).response())) {
+                differences.record(
+                        "%s %d→%s %s"
+                                .formatted(
+                                        name, step.code(), step.response().get("code"), difference),
+                        "%.300s".formatted(step.fields()));
+            }
         }
-        softly.assertAll();
+        differences.verify(entry -> entry.startsWith(name + " "));
     }
 
-    private static List<String> transcript(String address, Script script) throws Exception {
+    private static List<Step> transcript(String address, Script script) throws Exception {
         try (RemotingWireClient wire = new RemotingWireClient(address)) {
             Recorder recorder = new Recorder(wire, new ArrayList<>());
             script.run(recorder);
-            return recorder.lines;
+            return recorder.steps;
         }
     }
 
-    private record Recorder(RemotingWireClient wire, List<String> lines) {
+    private record Step(int code, String fields, JsonNode response) {}
+
+    private record Recorder(RemotingWireClient wire, List<Step> steps) {
+
         RemotingCommand call(int code, String fields, String body) throws Exception {
             RemotingCommand response = wire.call(code, fields, body);
-            Map<String, String> result =
-                    new TreeMap<>(Objects.requireNonNullElse(response.getExtFields(), Map.of()));
-            result.keySet().retainAll(COMPARED_FIELDS);
-            Object content =
-                    code == 11 && response.getCode() == 0
-                            ? RemotingWireClient.messages(response).stream()
-                                    .map(Recorder::describe)
-                                    .toList()
-                            : RemotingWireClient.text(response);
-            // The ids in these requests differ.
-            String request =
-                    code == 36 || code == 37
-                            ? ""
-                            : fields.substring(Math.max(0, fields.length() - 70));
-            lines.add(
-                    "%d %s → %d %s %s"
-                            .formatted(code, request, response.getCode(), result, content));
+            ObjectNode json =
+                    JsonMapper.shared()
+                            .createObjectNode()
+                            .put("code", response.getCode())
+                            .put("flag", response.getFlag())
+                            .put("remark", response.getRemark());
+            ObjectNode header = json.putObject("fields");
+            if (response.getExtFields() != null) {
+                response.getExtFields().forEach(header::put);
+            }
+            if (code == 11 && response.getCode() == 0) {
+                RemotingWireClient.messages(response)
+                        .forEach(
+                                message ->
+                                        describe(
+                                                message,
+                                                json.withArrayProperty("messages").addObject()));
+            } else {
+                json.put("body", RemotingWireClient.text(response));
+            }
+            JsonComparison.maskChosenValues(json, CHOSEN_VALUES);
+            steps.add(new Step(code, fields, json));
             return response;
         }
 
-        private static List<Object> describe(MessageExt message) {
-            Map<String, String> properties = new TreeMap<>(message.getProperties());
-            properties.keySet().removeAll(IGNORED_PROPERTIES);
-            properties.replace("ORIGIN_MESSAGE_ID", "present");
-            if (message.getReconsumeTimes() > 0) {
-                properties.remove("DELAY");
-            }
-            return List.of(
-                    message.getTopic(),
-                    message.getQueueOffset(),
-                    message.getFlag(),
-                    message.getBornTimestamp(),
-                    message.getReconsumeTimes(),
-                    message.getBodyCRC(),
-                    StockClients.body(message),
-                    properties);
+        /// Omits the socket addresses, and the positions and the size in the server's store.
+        private static void describe(MessageExt message, ObjectNode json) {
+            json.put("topic", message.getTopic())
+                    .put("queueId", message.getQueueId())
+                    .put("queueOffset", message.getQueueOffset())
+                    .put("flag", message.getFlag())
+                    .put("sysFlag", message.getSysFlag())
+                    .put("bornTimestamp", message.getBornTimestamp())
+                    .put("storeTimestamp", message.getStoreTimestamp())
+                    .put("reconsumeTimes", message.getReconsumeTimes())
+                    .put("bodyCRC", message.getBodyCRC())
+                    .put("body", StockClients.body(message));
+            message.getProperties().forEach(json.putObject("properties")::put);
         }
 
         /// RocketMQ indexes messages after it has acknowledged them.
