@@ -4,20 +4,22 @@ import static io.mainstay.it.configuration.DocumentPublisher.JSON;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
+import io.mainstay.it.peer.ExpectedDifferences;
+import io.mainstay.it.peer.JsonComparison;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +123,7 @@ class ConfigServerDifferentialTest {
     private static int ourPort;
     private static int theirPort;
 
-    private final SoftAssertions softly = new SoftAssertions();
+    private final ExpectedDifferences differences = ExpectedDifferences.load("config-server");
 
     @BeforeAll
     static void start() throws Exception {
@@ -155,9 +157,14 @@ class ConfigServerDifferentialTest {
         node.close();
     }
 
-    @AfterEach
-    void assertNoDifference() {
-        softly.assertAll();
+    @Test
+    @Timeout(900)
+    void responsesDifferOnlyAsListed() throws Exception {
+        compareYaml();
+        compareProperties();
+        comparePrecedence();
+        compareMergedFormatsAndPlainFiles();
+        differences.verify();
     }
 
     private static void write(String name, String content) throws IOException {
@@ -165,51 +172,54 @@ class ConfigServerDifferentialTest {
         new DocumentPublisher(node).publish(name, content);
     }
 
-    /// Omits what differs on purpose: the version, error texts, directories and the style of YAML.
-    private static String fetch(int port, String path) throws Exception {
+    private static JsonNode fetch(int port, String path) throws Exception {
         TestHttp.Response response =
                 TestHttp.call(
                         "GET",
                         "http://127.0.0.1:" + port + path,
                         "",
                         path.contains(".") ? "*/*" : "application/json");
+        ObjectNode result =
+                JSON.createObjectNode()
+                        .put("status", response.status())
+                        .put("type", response.contentType());
         if (response.status() != 200) {
-            return "status " + response.status();
+            return result.put("error", response.body());
         }
         if (path.endsWith(".yml")) {
-            return JSON.writeValueAsString(new Yaml().load(response.body()));
+            // A node quotes more strings, which does not change what a YAML parser reads.
+            return result.put("yaml", JSON.writeValueAsString(new Yaml().load(response.body())));
         }
         if (path.contains(".")) {
-            return response.body();
+            return result.put("text", response.body());
         }
         JsonNode environment = JSON.readTree(response.body());
-        StringBuilder text =
-                new StringBuilder(
-                        ""
-                                + environment.get("name")
-                                + environment.get("profiles")
-                                + environment.get("label"));
         for (JsonNode source : environment.get("propertySources")) {
-            text.append('\n')
-                    .append(
+            // Config Server's names contain its directory. As text, the properties are compared in
+            // order.
+            ((ObjectNode) source)
+                    .put(
+                            "name",
                             source.get("name")
                                     .asString()
                                     .replaceFirst(".*?([\\w-]+\\.(ya?ml|properties)).*", "$1"))
-                    .append(source.get("source"));
+                    .put("source", source.get("source").toString());
         }
-        return text.toString();
+        return result.set("environment", environment);
     }
 
     private void compare(String description, String... paths) throws Exception {
         for (String path : paths) {
-            softly.assertThat(fetch(ourPort, path))
-                    .as("%s of %s", path, description)
-                    .isEqualTo(fetch(theirPort, path));
+            JsonNode expected = fetch(theirPort, path);
+            for (String difference : JsonComparison.differences(expected, fetch(ourPort, path))) {
+                differences.record(
+                        "%s %s %s".formatted(path, expected.get("status"), difference),
+                        description);
+            }
         }
     }
 
-    @Test
-    void yamlIsFlattenedAlike() throws Exception {
+    private void compareYaml() throws Exception {
         List<String> files =
                 new ArrayList<>(
                         List.of(
@@ -243,8 +253,7 @@ class ConfigServerDifferentialTest {
         }
     }
 
-    @Test
-    void propertiesAreParsedAlike() throws Exception {
+    private void compareProperties() throws Exception {
         Random random = new Random(1);
         for (int round = 0; round < 100; round++) {
             String file =
@@ -256,8 +265,7 @@ class ConfigServerDifferentialTest {
         }
     }
 
-    @Test
-    void sourcesHaveTheSamePrecedence() throws Exception {
+    private void comparePrecedence() throws Exception {
         for (String name :
                 List.of(
                         "my-shop",
@@ -313,8 +321,7 @@ class ConfigServerDifferentialTest {
         }
     }
 
-    @Test
-    void mergedFormatsAndPlainFilesAreAlike() throws Exception {
+    private void compareMergedFormatsAndPlainFiles() throws Exception {
         write(
                 "web.yml",
                 """
