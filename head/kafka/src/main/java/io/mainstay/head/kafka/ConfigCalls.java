@@ -46,6 +46,12 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
+    /// Hides Mainstay's own keys unless they are set. Tools copy all listed keys to Kafka, which
+    /// would reject these.
+    static boolean isListed(TopicView topic, TopicSetting setting) {
+        return !setting.isExtension() || topic.settings().containsKey(setting.key());
+    }
+
     static byte sourceOf(TopicView topic, TopicSetting setting) {
         return (topic.settings().containsKey(setting.key())
                         ? ConfigSource.TOPIC_CONFIG
@@ -97,8 +103,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         List<String> keys = resource.configurationKeys();
         for (TopicSetting setting : TopicSetting.values()) {
-            // Tools copy all described keys to Kafka, which would reject this one.
-            if (setting.isExtension() && !topic.settings().containsKey(setting.key())) {
+            if (!isListed(topic, setting)) {
                 continue;
             }
             if (keys != null && !keys.isEmpty() && !keys.contains(setting.key())) {

@@ -185,6 +185,9 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
     private static List<CreatableTopicConfigs> configs(TopicView topic) {
         List<CreatableTopicConfigs> configs = new ArrayList<>();
         for (TopicSetting setting : TopicSetting.values()) {
+            if (!ConfigCalls.isListed(topic, setting)) {
+                continue;
+            }
             configs.add(
                     new CreatableTopicConfigs()
                             .setName(setting.key())

@@ -47,8 +47,9 @@ enum KafkaDeviation {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static boolean covers(ResponseDifference difference) {
-        return Arrays.stream(values()).anyMatch(deviation -> deviation.matches(difference));
+    /// Returns the deviations that explain a difference; none if it is not intended.
+    static List<KafkaDeviation> covering(ResponseDifference difference) {
+        return Arrays.stream(values()).filter(deviation -> deviation.matches(difference)).toList();
     }
 
     private boolean matches(ResponseDifference d) {

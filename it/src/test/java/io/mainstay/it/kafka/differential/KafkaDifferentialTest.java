@@ -91,6 +91,7 @@ class KafkaDifferentialTest {
             System.out.printf(
                     "Compared %d requests; %d of %d episodes ended early; not compared: %s%n",
                     servers.requests(), diverged, EPISODES, servers.uncovered());
+            System.out.println("Deviations that did not occur: " + servers.unusedDeviations);
             assertThat(servers.findings().keySet())
                     .as("see target/kafka-differences.txt")
                     .isEmpty();

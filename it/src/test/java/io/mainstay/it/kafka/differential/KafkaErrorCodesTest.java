@@ -68,6 +68,13 @@ class KafkaErrorCodesTest {
     }
 
     @Test
+    void createTopicsListsOnlyKafkasSettings() {
+        assertThat(client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic("listed"))).all("name"))
+                .contains("retention.ms")
+                .doesNotContain("delayed.delivery.enable");
+    }
+
+    @Test
     void anEmptyPartitionHasAnEndOfItsEpoch() {
         Object epoch =
                 client.send(ApiKeys.METADATA, 12, of("topics", List.of(of("name", "t"))))

@@ -175,7 +175,9 @@ final class RequestEpisode {
         for (ResponseDifference difference :
                 new ResponseComparison(api, version, request, servers.identifiers, this::isForeign)
                         .of(kafka, node)) {
-            boolean intended = KafkaDeviation.covers(difference);
+            List<KafkaDeviation> deviations = KafkaDeviation.covering(difference);
+            deviations.forEach(servers.unusedDeviations::remove);
+            boolean intended = !deviations.isEmpty();
             if (!intended) {
                 transcript.add("  DIFFERS " + difference.signature());
                 servers.findings()

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,6 +28,9 @@ final class ServerPair {
     final KafkaWireConnection kafka;
     final KafkaWireConnection node;
     final IdentifierMapping identifiers;
+
+    /// The deviations that have not explained any difference yet.
+    final Set<KafkaDeviation> unusedDeviations = EnumSet.allOf(KafkaDeviation.class);
 
     /// The number of comparisons of each version that the node serves.
     private final Map<ApiKeys, TreeMap<Integer, Integer>> uses = new EnumMap<>(ApiKeys.class);
