@@ -110,13 +110,19 @@ class RedisDifferentialTest {
                 }
                 RespValue reply = ReplyMask.apply(commands.get(i), client.readValue());
                 client.readValue();
-                outcomes.add(reply + " " + (isQueued[i] ? List.of() : readEvents(subscriber)));
+                outcomes.add(
+                        reply
+                                + " "
+                                + (isQueued[i]
+                                        ? List.of()
+                                        : readEvents(subscriber, port == valkey.port())));
             }
             return outcomes;
         }
     }
 
-    private static List<String> readEvents(RawRedisSocket subscriber) throws IOException {
+    private static List<String> readEvents(RawRedisSocket subscriber, boolean isValkey)
+            throws IOException {
         List<String> events = new ArrayList<>();
         while (true) {
             String event = subscriber.readValue().items().subList(2, 4).toString();
@@ -124,7 +130,7 @@ class RedisDifferentialTest {
                 return events;
             }
             // For a deadline in the past, Valkey 9 sends "expired" where Redis 7.2 sends "del".
-            events.add(event.replace(":expired", ":del"));
+            events.add(isValkey ? event.replace(":expired", ":del") : event);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.stream.Gatherers;
 /// choices, the clock and internal sizes.
 final class ReplyMask {
 
+    /// Times from the server's clock, and the sizes of Valkey's own data structure.
     private static final Pattern VARYING_FIELD =
             Pattern.compile("\"(idle|inactive|seen-time|active-time|radix-tree-.*)\"");
 
@@ -23,12 +24,16 @@ final class ReplyMask {
             return command.contains(RandomRedisCommands.JUNK) ? reply.withText("") : reply;
         }
         return switch (command.getFirst()) {
+            // These come in the order of a hash table. A small hash keeps its insertion order.
             case "KEYS", "SMEMBERS", "SUNION", "SINTER", "SDIFF", "SPOP" -> sorted(reply, 1);
             case "SCAN", "SSCAN" -> reply.map(part -> sorted(part, 1));
             case "HGETALL" -> command.contains("bighash") ? sorted(reply, 2) : reply;
+            // Random choices, and the server's clock.
             case "RANDOMKEY", "SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER", "TIME" -> shape(reply);
+            // The time between setting and reading a TTL varies.
             case "TTL" -> rounded(reply, 1_000);
             case "PTTL" -> rounded(reply, 1_000_000);
+            // The third part of an entry is its idle time.
             case "XPENDING" ->
                     command.size() == 3
                             ? reply

@@ -17,10 +17,9 @@ import java.util.stream.Collectors;
 /// Formats everything that a client sees of a message as one line.
 final class MessageText {
 
-    /// Dead-letter headers that are not compared: the time differs by broker, and RabbitMQ 3.10
-    /// does not record the last death.
+    /// RabbitMQ 3.10 does not record the last death, and later versions do.
     private static final Set<String> NOT_COMPARED =
-            Set.of("time", "x-last-death-exchange", "x-last-death-queue", "x-last-death-reason");
+            Set.of("x-last-death-exchange", "x-last-death-queue", "x-last-death-reason");
 
     /// The only header that RabbitMQ 3.10 adds to a quorum queue message that has none.
     private static final Map<String, Object> NO_DELIVERIES = Map.of("x-delivery-count", 0L);
@@ -29,7 +28,11 @@ final class MessageText {
 
     /// RabbitMQ 3.10 reports a delivery count of zero, and later versions omit it.
     private static boolean isCompared(Map.Entry<?, ?> entry) {
-        return !NOT_COMPARED.contains(entry.getKey()) && !NO_DELIVERIES.entrySet().contains(entry);
+        // The time of a death comes from each broker's clock.
+        boolean isDeathTime = entry.getKey().equals("time") && entry.getValue() instanceof Date;
+        return !isDeathTime
+                && !NOT_COMPARED.contains(entry.getKey())
+                && !NO_DELIVERIES.entrySet().contains(entry);
     }
 
     static String of(

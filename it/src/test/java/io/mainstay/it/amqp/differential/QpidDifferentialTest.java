@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /// Runs plain AMQP 0-9-1 scripts against Apache Qpid Broker-J and a node. Errors are compared by
-/// reply code only.
+/// reply code only, because a node has RabbitMQ's texts.
 class QpidDifferentialTest {
 
-    private static final int SCRIPTS = 100;
+    private static final int SCRIPTS = Boolean.getBoolean("mainstay.soak") ? 100 : 50;
     private static final int STEPS = 40;
 
     @TempDir Path directory;
@@ -48,6 +48,9 @@ class QpidDifferentialTest {
                     comparison.nondeterministicCount(),
                     seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
+            assertThat(comparison.nondeterministicCount())
+                    .as("scripts that were not compared")
+                    .isLessThanOrEqualTo(scripts / 4);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 /// Runs seeded scripts against a real RabbitMQ and a node, and compares the outcome of every step.
 class RabbitMqDifferentialTest {
 
-    private static final int SCRIPTS = 300;
+    private static final int SCRIPTS = Boolean.getBoolean("mainstay.soak") ? 300 : 96;
     static final int STEPS = 40;
 
     @TempDir Path directory;
@@ -54,6 +54,9 @@ class RabbitMqDifferentialTest {
                     comparison.nondeterministicCount(),
                     seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
+            assertThat(comparison.nondeterministicCount())
+                    .as("scripts that were not compared")
+                    .isLessThanOrEqualTo(scripts / 4);
         }
     }
 

@@ -39,6 +39,7 @@ final class ScriptClient implements AutoCloseable {
     private static final Pattern TEXT =
             Pattern.compile("(closed: [0-9]+) .*|(returned [0-9]+) [^:]*");
 
+    /// Queue names that a broker chooses at random.
     private static final Pattern GENERATED = Pattern.compile("amq\\.gen-[-_A-Za-z0-9]+");
 
     private final BrokerEndpoint broker;
