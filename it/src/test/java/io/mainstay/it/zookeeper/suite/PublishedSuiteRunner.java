@@ -2,11 +2,14 @@ package io.mainstay.it.zookeeper.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.peer.ExpectedDifferences;
+
 import org.apache.curator.test.TestingQuorumPeerMain;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.LauncherDiscoveryRequest;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -14,9 +17,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /// Runs third-party tests with nodes as their servers. `-Dmainstay.suites=zookeeper` runs them
 /// against real ZooKeeper servers; a test that also fails there is not a Mainstay bug.
@@ -27,15 +30,21 @@ final class PublishedSuiteRunner {
 
     private static final Map<String, String> SETTINGS =
             Map.of(
-                    "zookeeper.admin.enableServer", "false",
-                    "zookeeper.extendedTypesEnabled", "true",
-                    "zookeeper.forceSync", "no");
+                    // The digest of super:test, which ChrootTest expects to be set.
+                    "zookeeper.DigestAuthenticationProvider.superDigest",
+                    "super:D/InIHSb7yEEbrWz8b9l71RjZJU=",
+                    "zookeeper.admin.enableServer",
+                    "false",
+                    "zookeeper.extendedTypesEnabled",
+                    "true",
+                    "zookeeper.forceSync",
+                    "no");
 
     private PublishedSuiteRunner() {}
 
     /// @param name a class, or one of its methods as `CLASS#METHOD`
     /// @param clusters whether a test's multi-server ensembles are nodes too
-    /// @param excluded tests whose results are ignored, as `CLASS.METHOD()`
+    /// @param excluded the methods that do not run, by display name
     /// @param directory the directory for data
     static void run(String name, boolean clusters, Set<String> excluded, Path directory) {
         Map<String, String> settings = new HashMap<>(SETTINGS);
@@ -62,38 +71,49 @@ final class PublishedSuiteRunner {
         }
     }
 
+    /// Fails unless the failed tests are those in `expected-differences/zookeeper-suites.txt`.
     private static void run(String name, Set<String> excluded) {
-        boolean one = name.indexOf('#') > 0;
-        DiscoverySelector selector =
-                one ? DiscoverySelectors.selectMethod(name) : DiscoverySelectors.selectClass(name);
-        LauncherDiscoveryRequest request =
-                LauncherDiscoveryRequestBuilder.request().selectors(selector).build();
-        String className = one ? name.substring(0, name.indexOf('#')) : name;
+        String simpleName = name.substring(name.lastIndexOf('.') + 1);
+        String className = simpleName.split("#", 2)[0];
+        ExpectedDifferences differences = ExpectedDifferences.load("zookeeper-suites");
         Results results =
-                new Results(className.substring(className.lastIndexOf('.') + 1), excluded);
-        LauncherFactory.create().execute(request, results);
-        assertThat(results.failed).isEmpty();
+                execute(
+                        name.contains("#")
+                                ? DiscoverySelectors.selectMethod(name)
+                                : DiscoverySelectors.selectClass(name),
+                        excluded);
+        results.failed.forEach(
+                (test, cause) ->
+                        differences.record(className + "#" + test.getLegacyReportingName(), cause));
+        differences.verify(
+                entry -> entry.startsWith(simpleName + (name.contains("#") ? "(" : "#")));
         assertThat(results.passed).isPositive();
     }
 
-    private static final class Results implements TestExecutionListener {
-        private final String className;
-        private final Set<String> excluded;
-        private final Set<String> failed = new TreeSet<>();
-        private int passed;
+    private static Results execute(DiscoverySelector selector, Set<String> excluded) {
+        PostDiscoveryFilter filter =
+                test -> FilterResult.includedIf(!excluded.contains(test.getDisplayName()));
+        Results results = new Results();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(selector)
+                                .filters(filter)
+                                .build(),
+                        results);
+        return results;
+    }
 
-        Results(String className, Set<String> excluded) {
-            this.className = className;
-            this.excluded = excluded;
-        }
+    private static final class Results implements TestExecutionListener {
+        private final Map<TestIdentifier, String> failed = new LinkedHashMap<>();
+        private int passed;
 
         @Override
         public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-            String name = className + "." + test.getDisplayName();
             if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
                 passed += test.isTest() ? 1 : 0;
-            } else if (!excluded.contains(name)) {
-                failed.add(name + ": " + result.getThrowable().orElse(null));
+            } else {
+                failed.put(test, String.valueOf(result.getThrowable().orElse(null)));
             }
         }
     }

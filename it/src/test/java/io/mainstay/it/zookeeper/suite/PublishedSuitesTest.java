@@ -1,9 +1,14 @@
 package io.mainstay.it.zookeeper.suite;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -122,19 +127,26 @@ class PublishedSuitesTest {
                     RECIPES + "shared.TestSharedCount",
                     RECIPES + "watch.TestPersistentWatcher");
 
-    /// Tests that inspect ZooKeeper's server internals, tests of four-letter words that do not
-    /// apply to a node, and the tests of [PublishedClusterSuitesTest].
-    /// `docs/reference/protocols/zookeeper.md` lists them too.
-    private static final Set<String> EXCLUDED =
-            Set.of(
-                    "ClientTest.testPathValidation()",
-                    "WatcherTest.testWatcherCount()",
-                    "FourLetterWordsTest.testFourLetterWords()",
-                    "FourLetterWordsTest.testSetTraceMask()",
-                    "TestFrameworkEdges.testProtectionWithKilledSession()",
-                    "TestCuratorCacheEdges.testServerLoss()");
+    /// These run in [PublishedClusterSuitesTest].
+    static final Set<String> CLUSTER_TESTS =
+            Set.of("testProtectionWithKilledSession()", "testServerLoss()");
 
     @TempDir static Path directory;
+    private static @Nullable SuiteWorkers workers;
+
+    @BeforeAll
+    static void startWorkers() throws IOException {
+        if (Boolean.getBoolean("mainstay.long")) {
+            workers = new SuiteWorkers(directory, classes().toList());
+        }
+    }
+
+    @AfterAll
+    static void stopWorkers() {
+        if (workers != null) {
+            workers.close();
+        }
+    }
 
     static Stream<String> classes() {
         String one = System.getProperty("mainstay.suite", "");
@@ -143,9 +155,13 @@ class PublishedSuitesTest {
                 : SHORT.stream();
     }
 
+    @Timeout(3_600)
     @ParameterizedTest
     @MethodSource("classes")
-    void aNodePassesWhatZooKeeperPasses(String name) {
-        PublishedSuiteRunner.run(name, false, EXCLUDED, directory);
+    void aNodePassesWhatZooKeeperPasses(String name) throws IOException {
+        // Many tests assert real time, so a class that fails beside others is repeated alone.
+        if (workers == null || !workers.hasPassed(name)) {
+            PublishedSuiteRunner.run(name, false, CLUSTER_TESTS, directory);
+        }
     }
 }
