@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /// The faults injected into a three-node cluster, each with its weight out of forty.
-enum ClusterFault {
+public enum ClusterFault {
     /// One node is paused for less than a lease.
     PAUSE(7),
     /// One node is paused for longer than a lease.
@@ -50,7 +50,13 @@ enum ClusterFault {
     /// @return whether the fault had an effect
     boolean inject(List<NodeProcess> nodes, TestNetwork network, Random random, Duration lease)
             throws InterruptedException {
-        int one = random.nextInt(nodes.size());
+        return inject(random.nextInt(nodes.size()), nodes, network, random, lease);
+    }
+
+    /// Injects the fault at the node with the index `one`.
+    public boolean inject(
+            int one, List<NodeProcess> nodes, TestNetwork network, Random random, Duration lease)
+            throws InterruptedException {
         int other = (one + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
         long shortMs = SHORT_MS + random.nextInt(LONGER_MS);
         long longMs = lease.toMillis() * 3 / 2;
@@ -104,7 +110,7 @@ enum ClusterFault {
         return true;
     }
 
-    static boolean isolate(int one, int nodes, TestNetwork network, long ms)
+    public static boolean isolate(int one, int nodes, TestNetwork network, long ms)
             throws InterruptedException {
         for (int other = 0; other < nodes; other++) {
             if (other != one) {

@@ -3,7 +3,6 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.nacos.NacosClientVersion;
-import io.mainstay.it.transactions.SeataFixture;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -11,13 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /// Clients of the registry, a queue, dtm, Seata, Nacos and Redis continue when one node of three is killed. They
 /// share one cluster, which is most of the cost. The fault tests of `--long` go further.
@@ -49,6 +45,7 @@ class FailoverTest {
             }
             try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes);
                     RedisWorkload redis = new RedisWorkload(nodes, 1)) {
+                redis.start(Duration.ofMillis(5));
                 Conditions.await(
                         "a registration at each node",
                         Workload.DEADLINE,
@@ -66,7 +63,7 @@ class FailoverTest {
                         Workload.DEADLINE,
                         () -> queue.confirmed.get() > confirmed + MESSAGES_PER_SECOND);
                 redis.awaitProgress();
-                redis.close();
+                redis.stop();
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
                 try (HeartbeatingClient late =
@@ -82,61 +79,13 @@ class FailoverTest {
                 nacos.awaitListeners();
                 leader.restart();
                 cluster.awaitHealth();
-                redis.stopAndVerify();
+                redis.verify();
                 RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());
                 assertThat(registry.violations()).isEmpty();
             }
             for (Workload workload : workloads) {
                 workload.verify();
             }
-        }
-    }
-
-    /// Commits TCC transactions with Seata's client.
-    private static final class SeataWorkload extends Workload {
-        private final SeataFixture application;
-        private final NodeProcess node;
-        private final Map<Integer, String> xids = new ConcurrentHashMap<>();
-
-        SeataWorkload(Path directory, List<NodeProcess> nodes) throws Exception {
-            node = nodes.getFirst();
-            application = new SeataFixture(directory, false);
-            application.start(
-                    nodes.stream()
-                            .map(each -> "127.0.0.1:" + each.seataPort())
-                            .collect(
-                                    Collectors.joining(
-                                            ";", "seata.service.grouplist.default=", "")));
-        }
-
-        @Override
-        void write(int number) throws Exception {
-            SeataFixture.Result result;
-            try {
-                result = application.run("actions/tcc?commit");
-            } catch (AssertionError failed) {
-                throw new IOException(failed);
-            }
-            if (!result.end().equals("Committed")) {
-                throw new IOException(result.toString());
-            }
-            xids.put(number, result.xid());
-        }
-
-        @Override
-        void verify() throws Exception {
-            for (String xid : xids.values()) {
-                SeataFixture.awaitStatus(node, xid, "succeeded");
-                assertThat(application.call("actions/events?" + xid))
-                        .as(xid)
-                        .contains("confirm")
-                        .doesNotContain("cancel");
-            }
-        }
-
-        @Override
-        void disconnect() {
-            application.close();
         }
     }
 }

@@ -6,17 +6,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /// Records a cluster's faults over time, and the gaps in progress that its clients saw.
-final class FaultTimeline implements AutoCloseable {
+public final class FaultTimeline implements AutoCloseable {
 
-    private static final long SAMPLE_MS = 10;
-    private static final long STALL_MS = 100;
+    private static final long SAMPLE_MS = 50;
+    private static final long STALL_MS = 500;
 
     /// A fault from its start until all nodes have recovered, in milliseconds since the timeline
     /// began.
     record FaultEvent(String description, long fromMs, long toMs) {}
 
     @FunctionalInterface
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
@@ -27,14 +27,14 @@ final class FaultTimeline implements AutoCloseable {
     private volatile boolean stopped;
     private long samples;
 
-    FaultTimeline(List<ProgressTracker> lanes) {
+    public FaultTimeline(List<ProgressTracker> lanes) {
         this.lanes.addAll(lanes);
         // Track the sampler's own stalls, because a late sample shows false gaps.
         this.lanes.add(new ProgressTracker("this machine stands still", STALL_MS, () -> samples));
         this.sampler = Thread.ofPlatform().name("timeline").start(this::sample);
     }
 
-    long nowMs() {
+    public long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
     }
 
@@ -54,7 +54,7 @@ final class FaultTimeline implements AutoCloseable {
     }
 
     /// Runs a fault step and records its start and end, even if it fails.
-    void during(String what, Step step) throws Exception {
+    public void during(String what, Step step) throws Exception {
         long from = nowMs();
         try {
             step.run();
@@ -65,6 +65,11 @@ final class FaultTimeline implements AutoCloseable {
 
     List<FaultEvent> faults() {
         return List.copyOf(faults);
+    }
+
+    /// Returns an HTML page of the faults and gaps. Call it after [#close].
+    public String chart(String title) {
+        return new TimelinePage(title, nowMs(), faults(), lanes()).html();
     }
 
     /// Complete after [#close].

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Registers one instance and sends its heartbeats, like a Eureka client with several addresses. It
 /// stays with one node until that fails, and registers again when a heartbeat gets a 404.
-final class HeartbeatingClient implements HealthyRegistryClient {
+public final class HeartbeatingClient implements HealthyRegistryClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final long PAUSE_MS = 500;
@@ -90,7 +90,7 @@ final class HeartbeatingClient implements HealthyRegistryClient {
     }
 
     /// Returns the registration body that a Eureka client sends.
-    static String instance(String app, String id, int leaseSeconds) {
+    public static String instance(String app, String id, int leaseSeconds) {
         return """
         {"instance":{"instanceId":"%s","hostName":"127.0.0.1","app":"%s","ipAddr":"127.0.0.1",
          "status":"UP","port":{"$":8080,"@enabled":"true"},"securePort":{"$":443,"@enabled":"false"},

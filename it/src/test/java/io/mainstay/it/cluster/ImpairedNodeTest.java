@@ -50,8 +50,9 @@ class ImpairedNodeTest {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (disk;
+                ThreeNodeCluster cluster =
+                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -60,7 +61,7 @@ class ImpairedNodeTest {
             assertThat(leads(two, "one")).isPositive();
             try (CheckedQueue queue =
                     new CheckedQueue("orders", two.amqpPort(), one.amqpPort(), 200)) {
-                disk.fill(one);
+                disk.fill();
 
                 Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
                 assertAllGroupsAcceptWrites(three);
@@ -75,7 +76,7 @@ class ImpairedNodeTest {
                 }
                 assertThat(leads(two, "one")).isZero();
 
-                disk.free(one);
+                disk.free();
                 cluster.awaitHealth();
                 if (Boolean.getBoolean("mainstay.long")) {
                     Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
@@ -143,8 +144,10 @@ class ImpairedNodeTest {
         SmallDisk first = new SmallDisk(directory.resolve("one"));
         SmallDisk second = new SmallDisk(directory.resolve("two"));
         List<TestHost> hosts = List.of(first.host(), second.host(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (first;
+                second;
+                ThreeNodeCluster cluster =
+                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
             // Left to die with the node, because closing a blocked connection would hang.
@@ -154,8 +157,8 @@ class ImpairedNodeTest {
             channel.queueDeclare("orders", true, false, false, null);
             channel.confirmSelect();
 
-            first.fill(cluster.nodes().get(0));
-            second.fill(cluster.nodes().get(1));
+            first.fill();
+            second.fill();
             Conditions.await(
                     "the alarm",
                     TIMEOUT,
@@ -164,7 +167,7 @@ class ImpairedNodeTest {
             channel.basicPublish("", "orders", null, new byte[1]);
             Conditions.await("connection.blocked", TIMEOUT, () -> events.contains("low on disk"));
 
-            second.free(cluster.nodes().get(1));
+            second.free();
             channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
             assertThat(channel.messageCount("orders")).isEqualTo(1);
         }
@@ -175,11 +178,12 @@ class ImpairedNodeTest {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (disk;
+                ThreeNodeCluster cluster =
+                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
-            disk.exhaust(one);
+            disk.exhaust();
             Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
 
             // More than the spare segments of its journal hold.
@@ -192,7 +196,7 @@ class ImpairedNodeTest {
                 each.close();
             }
 
-            disk.free(one);
+            disk.free();
             cluster.awaitHealth();
             Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
         }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /// Writes each number to all partitions in one Kafka transaction, and aborts every third. A member
 /// of a consumer group reads committed records meanwhile and commits its offsets.
-final class KafkaWorkload extends Workload {
+public final class KafkaWorkload extends Workload {
 
     private static final String TOPIC = "payments";
     private static final List<TopicPartition> PARTITIONS =
@@ -42,13 +42,17 @@ final class KafkaWorkload extends Workload {
     private volatile boolean closed;
     private volatile @Nullable KafkaProducer<Integer, Integer> producer;
 
-    KafkaWorkload(List<NodeProcess> nodes) throws Exception {
+    public KafkaWorkload(List<NodeProcess> nodes) throws Exception {
+        this(nodes, 3);
+    }
+
+    public KafkaWorkload(List<NodeProcess> nodes, int replicas) throws Exception {
         servers =
                 nodes.stream()
                         .map(node -> node.address() + ":" + node.kafkaPort())
                         .collect(Collectors.joining(","));
         try (Admin admin = Admin.create(config(Map.of()))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS.size(), (short) 3)))
+            admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS.size(), (short) replicas)))
                     .all()
                     .get();
         }
@@ -85,6 +89,11 @@ final class KafkaWorkload extends Workload {
                         .forEach(record -> consumed.add(record.value()));
             }
         }
+    }
+
+    @Override
+    public Map<String, Long> progress() {
+        return Map.of("writes", (long) acknowledged.size(), "reads", (long) consumed.size());
     }
 
     private static boolean isAborted(int number) {
@@ -124,7 +133,7 @@ final class KafkaWorkload extends Workload {
     }
 
     @Override
-    void verify() throws Exception {
+    public void verify() throws Exception {
         List<Integer> committed =
                 acknowledged.stream().filter(number -> !isAborted(number)).toList();
         Conditions.await(

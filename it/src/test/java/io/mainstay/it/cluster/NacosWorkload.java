@@ -92,7 +92,7 @@ final class NacosWorkload extends Workload {
     }
 
     @Override
-    void verify() {
+    public void verify() {
         awaitListeners();
         awaitAllInstances();
         for (List<String> received : listeners) {

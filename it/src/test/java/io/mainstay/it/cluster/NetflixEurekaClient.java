@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import com.google.common.collect.Iterators;
 import com.netflix.appinfo.ApplicationInfoManager;
 import com.netflix.appinfo.InstanceInfo.InstanceStatus;
 import com.netflix.appinfo.MyDataCenterInstanceConfig;
@@ -9,16 +10,24 @@ import com.netflix.discovery.DefaultEurekaClientConfig;
 import com.netflix.discovery.DiscoveryClient;
 import com.netflix.discovery.shared.transport.jersey3.Jersey3TransportClientFactories;
 
+import org.glassfish.jersey.internal.ServiceFinder;
+
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Netflix's unmodified Eureka client, configured with all nodes.
-final class NetflixEurekaClient implements HealthyRegistryClient {
+public final class NetflixEurekaClient implements HealthyRegistryClient {
 
     private static final int TIMEOUT_SECONDS = 2;
+
+    static {
+        ServiceFinder.setIteratorProvider(new WithoutFastjson());
+    }
 
     private final String id;
     private final DiscoveryClient client;
@@ -27,7 +36,8 @@ final class NetflixEurekaClient implements HealthyRegistryClient {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
     /// @param residents the ids of instances that must stay visible once this client has seen them
-    NetflixEurekaClient(String id, List<String> urls, int leaseSeconds, Set<String> residents) {
+    public NetflixEurekaClient(
+            String id, List<String> urls, int leaseSeconds, Set<String> residents) {
         this.id = id;
         this.residents = Set.copyOf(residents);
         Instance instance = new Instance(id, leaseSeconds);
@@ -44,6 +54,27 @@ final class NetflixEurekaClient implements HealthyRegistryClient {
                     }
                 });
         manager.setInstanceStatus(InstanceStatus.UP);
+    }
+
+    /// Hides the extensions of fastjson, which RocketMQ's client brings. They are written for
+    /// `javax.ws.rs`, and make every request of Jersey 3 fail.
+    private static final class WithoutFastjson extends ServiceFinder.ServiceIteratorProvider {
+        private final ServiceFinder.ServiceIteratorProvider all =
+                new ServiceFinder.DefaultServiceIteratorProvider();
+
+        @Override
+        public <T> Iterator<T> createIterator(
+                Class<T> service, String name, ClassLoader loader, boolean ignoresMissing) {
+            return all.createIterator(service, name, loader, ignoresMissing);
+        }
+
+        @Override
+        public <T> Iterator<Class<T>> createClassIterator(
+                Class<T> service, String name, ClassLoader loader, boolean ignoresMissing) {
+            return Iterators.filter(
+                    all.createClassIterator(service, name, loader, ignoresMissing),
+                    type -> !type.getName().startsWith("com.alibaba.fastjson"));
+        }
     }
 
     private static final class Instance extends MyDataCenterInstanceConfig {
@@ -117,6 +148,11 @@ final class NetflixEurekaClient implements HealthyRegistryClient {
         public int getEurekaServerConnectTimeoutSeconds() {
             return TIMEOUT_SECONDS;
         }
+    }
+
+    /// Returns an instance's metadata from the client's cache.
+    public Map<String, String> metadata(String application, String instanceId) {
+        return client.getApplication(application).getByInstanceId(instanceId).getMetadata();
     }
 
     /// Runs on the client's fetch thread.

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /// Tracks one repeated client operation and records the periods in which it never succeeded.
 /// Sampled by a single thread.
-final class ProgressTracker {
+public final class ProgressTracker {
 
     /// Times are in milliseconds since sampling began.
     record Gap(long fromMs, long toMs) {
@@ -24,7 +24,7 @@ final class ProgressTracker {
 
     /// @param successes supplies the success count, which any thread may update
     /// @param minGapMs the shortest period without a success that counts as a gap
-    ProgressTracker(String name, long minGapMs, LongSupplier successes) {
+    public ProgressTracker(String name, long minGapMs, LongSupplier successes) {
         this.name = name;
         this.minGapMs = minGapMs;
         this.successes = successes;

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// An application that is configured with all nodes and may lose the one it uses. RabbitMQ's Java
 /// client recovers its connections, and the application republishes the messages that were
 /// unconfirmed at the time.
-final class RecoveringApplication implements AutoCloseable {
+public final class RecoveringApplication implements AutoCloseable {
 
     private static final int MAX_UNCONFIRMED = 50;
     private static final int PREFETCH = 100;
@@ -39,6 +39,7 @@ final class RecoveringApplication implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final String queue;
+    private final Duration interval;
     private final List<Address> addresses = new ArrayList<>();
     private final Connection publishing;
     private final Connection consuming;
@@ -70,7 +71,13 @@ final class RecoveringApplication implements AutoCloseable {
     private long last = -1;
 
     RecoveringApplication(List<NodeProcess> nodes, String queue) throws Exception {
+        this(nodes, queue, Duration.ofMillis(PACE_MS));
+    }
+
+    public RecoveringApplication(List<NodeProcess> nodes, String queue, Duration interval)
+            throws Exception {
         this.queue = queue;
+        this.interval = interval;
         nodes.forEach(node -> addresses.add(new Address("127.0.0.1", node.amqpPort())));
         publishing = connect();
         ((Recoverable) publishing).addRecoveryListener(new Recoveries());
@@ -119,7 +126,7 @@ final class RecoveringApplication implements AutoCloseable {
         int known = 0;
         while (!stopped || !unconfirmed.isEmpty() || !deferred.isEmpty()) {
             try {
-                Thread.sleep(PACE_MS);
+                Thread.sleep(interval);
                 int now = recoveries.get();
                 if (recovering) {
                     continue;
@@ -191,19 +198,24 @@ final class RecoveringApplication implements AutoCloseable {
     }
 
     /// Returns the number of messages confirmed so far.
-    long confirms() {
+    public long confirms() {
         return confirmed.size();
     }
 
     /// Returns the number of messages received so far.
-    long arrivals() {
+    public long arrivals() {
         return seen.size();
     }
 
-    /// Stops publishing and checks that every confirmed message was received.
-    String stopAndVerify() throws InterruptedException {
+    /// Stops publishing, and waits for the pending confirms.
+    public void stop() throws InterruptedException {
         stopped = true;
         publisher.join(TIMEOUT);
+    }
+
+    /// Stops publishing and checks that every confirmed message was received.
+    public String stopAndVerify() throws InterruptedException {
+        stop();
         Conditions.await(
                 "confirmed messages of " + queue,
                 TIMEOUT,

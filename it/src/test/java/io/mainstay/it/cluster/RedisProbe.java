@@ -14,7 +14,7 @@ import java.util.List;
 
 /// A Jedis connection that never repeats a command, with the replies that `CheckedClients` expects.
 /// It stays broken after a failure, because a new connection would lack its watches.
-final class RedisProbe implements AutoCloseable {
+public final class RedisProbe implements AutoCloseable {
     private static final int TIMEOUT_MS = 30_000;
 
     private final HostAndPort address;
@@ -25,11 +25,11 @@ final class RedisProbe implements AutoCloseable {
         this.address = address;
     }
 
-    static HostAndPort addressOf(NodeProcess node) {
+    public static HostAndPort addressOf(NodeProcess node) {
         return new HostAndPort(node.address(), node.redisPort());
     }
 
-    static Object call(NodeProcess node, String command) {
+    public static Object call(NodeProcess node, String command) {
         return call(addressOf(node), command);
     }
 

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /// Polls one node for the full registry, as Eureka clients do, and records which instances were
 /// missing.
-final class RegistryPoller implements AutoCloseable {
+public final class RegistryPoller implements AutoCloseable {
 
     private static final Pattern ID = Pattern.compile("\"instanceId\"\\s*:\\s*\"([^\"]+)\"");
     private static final long PAUSE_MS = 200;
@@ -42,7 +42,7 @@ final class RegistryPoller implements AutoCloseable {
     }
 
     /// @throws IOException if the node does not return the full registry
-    static Set<String> fetchIds(NodeProcess node) throws IOException, InterruptedException {
+    public static Set<String> fetchIds(NodeProcess node) throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.get(node.eurekaUrl() + "apps/");
         if (response.status() != 200) {
             throw new IOException("status " + response.status() + " for a full fetch");

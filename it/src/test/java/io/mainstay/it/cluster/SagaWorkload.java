@@ -13,12 +13,12 @@ import java.io.IOException;
 import java.util.List;
 
 /// Submits sagas to each node in turn. The second step of every other one fails.
-final class SagaWorkload extends Workload {
+public final class SagaWorkload extends Workload {
 
     private final List<NodeProcess> nodes;
     private final FakeBranchService branches = new FakeBranchService();
 
-    SagaWorkload(List<NodeProcess> nodes) throws IOException {
+    public SagaWorkload(List<NodeProcess> nodes) throws IOException {
         this.nodes = nodes;
         branches.respond("/decline", 409);
     }
@@ -52,7 +52,7 @@ final class SagaWorkload extends Workload {
     }
 
     @Override
-    void verify() {
+    public void verify() {
         for (int number : acknowledged) {
             String gid = "saga-" + number;
             String status = fails(number) ? "failed" : "succeed";

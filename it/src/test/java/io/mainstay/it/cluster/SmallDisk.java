@@ -1,8 +1,9 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.testkit.JavaProcess;
-import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.ReservedPorts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
@@ -10,27 +11,44 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 
-/// A file system of its own for one node's data, which a test can fill. It is a tmpfs in the
-/// node's mount namespace, and ends with the process.
-final class SmallDisk {
+/// A file system of its own for one node's data, which a test can fill. It is a tmpfs in a
+/// mount namespace that the node enters, so it survives the node's restarts.
+public final class SmallDisk implements AutoCloseable {
 
-    /// Settings for all nodes. The watermark is half the size of this disk.
-    static final String[] SETTINGS = {"disk.watermark-bytes=256MiB", "journal.segment-bytes=16MiB"};
+    /// Settings for all nodes. The watermark is half the default size of this disk.
+    public static final String[] SETTINGS = {
+        "disk.watermark-bytes=256MiB", "journal.segment-bytes=16MiB"
+    };
 
     private static final int MIB = 1 << 20;
     private static final String UNSHARE = "unshare --mount --map-root-user";
 
     private final Path home;
 
+    private final int sizeMib;
+
+    /// Keeps the namespace alive. It exits with this JVM, which holds its standard input.
+    private final Process holder;
+
+    SmallDisk(Path home) throws IOException {
+        this(home, 512);
+    }
+
     /// @param home the node's directory
-    SmallDisk(Path home) {
+    public SmallDisk(Path home, int sizeMib) throws IOException {
         this.home = home;
+        this.sizeMib = sizeMib;
+        Path data = Files.createDirectories(home.resolve("data"));
+        String script =
+                "exec %s sh -c 'mount -t tmpfs -o size=%dm tmpfs \"$0\" && echo mounted && exec cat' '%s'"
+                        .formatted(UNSHARE, sizeMib, data);
+        holder = new ProcessBuilder("sh", "-c", script).redirectErrorStream(true).start();
+        assertThat(holder.inputReader(UTF_8).readLine()).isEqualTo("mounted");
     }
 
     /// Whether this system lets a process mount a tmpfs for itself.
-    static boolean isPossible() throws InterruptedException {
+    public static boolean isPossible() throws InterruptedException {
         try {
             return new ProcessBuilder("sh", "-c", UNSHARE + " mount -t tmpfs tmpfs /tmp")
                             .start()
@@ -43,51 +61,57 @@ final class SmallDisk {
 
     /// Returns a host whose node has its data directory on this disk.
     TestHost host() throws IOException {
-        Path data = Files.createDirectories(home.resolve("data"));
+        return attachTo(TestHost.local());
+    }
+
+    public TestHost attachTo(TestHost host) throws IOException {
         Path java = home.resolve("java-with-small-disk");
         Files.writeString(
                 java,
                 """
                 #!/bin/sh
-                exec %s sh -c 'mount -t tmpfs -o size=512m tmpfs "$0" && exec "$@"' '%s' '%s' "$@"
+                exec nsenter --target %d --user --mount --preserve-credentials --wd '%s' "$@"
                 """
-                        .formatted(UNSHARE, data, JavaProcess.sameJava()));
+                        .formatted(holder.pid(), host.java()));
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new TestHost(java, List.of(), "127.0.0.1", "127.0.0.1:" + ReservedPorts.reserve());
+        return new TestHost(java, host.flags(), host.address(), host.peerAddress());
     }
 
     /// Brings the free space below the watermark.
-    void fill(NodeProcess node) throws IOException {
-        write(node, 300);
+    void fill() throws IOException {
+        write(sizeMib - 212);
     }
 
     /// Uses up all free space.
-    void exhaust(NodeProcess node) {
+    public void exhaust() {
         try {
-            write(node, 512);
+            write(sizeMib);
         } catch (IOException noSpace) {
             return;
         }
         throw new AssertionError("the disk took more than its size");
     }
 
-    private void write(NodeProcess node, int mebibytes) throws IOException {
+    private void write(int mebibytes) throws IOException {
         byte[] block = new byte[MIB];
-        try (OutputStream out = Files.newOutputStream(ballast(node))) {
+        try (OutputStream out = Files.newOutputStream(ballast())) {
             for (int i = 0; i < mebibytes; i++) {
                 out.write(block);
             }
         }
     }
 
-    void free(NodeProcess node) throws IOException {
-        Files.delete(ballast(node));
+    public void free() throws IOException {
+        Files.deleteIfExists(ballast());
     }
 
-    private Path ballast(NodeProcess node) {
+    @Override
+    public void close() {
+        holder.destroy();
+    }
+
+    private Path ballast() {
         return Path.of(
-                "/proc/" + node.process().pid() + "/root" + home.toAbsolutePath(),
-                "data",
-                "ballast");
+                "/proc/" + holder.pid() + "/root" + home.toAbsolutePath(), "data", "ballast");
     }
 }

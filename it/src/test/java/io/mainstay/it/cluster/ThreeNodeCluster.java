@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +31,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
     /// Matches the name of a queue's leader node.
     private static final Pattern LEADER = Pattern.compile("\"leader\"\\s*:\\s*\"(\\w+)\"");
 
-    private static final List<String> NAMES = List.of("one", "two", "three");
+    public static final List<String> NAMES = List.of("one", "two", "three");
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final String classpath;
@@ -55,13 +56,25 @@ public final class ThreeNodeCluster implements AutoCloseable {
     /// @param classpath the class path of the program that the nodes run
     ThreeNodeCluster(String classpath, Path home, List<TestHost> hosts, String... settings)
             throws Exception {
+        this(classpath, home, hosts, _ -> List.of(), settings);
+    }
+
+    /// @param ownSettings returns further settings for the node with an index
+    public ThreeNodeCluster(
+            String classpath,
+            Path home,
+            List<TestHost> hosts,
+            IntFunction<List<String>> ownSettings,
+            String... settings)
+            throws Exception {
         this.classpath = classpath;
         this.home = home;
         this.settings = settings;
         this.address = hosts.getFirst().peerAddress();
-        start(NAMES.getFirst(), hosts.getFirst());
-        join(NAMES.get(1), hosts.get(1));
-        join(NAMES.get(2), hosts.get(2));
+        start(NAMES.getFirst(), hosts.getFirst(), ownSettings.apply(0).toArray(String[]::new));
+        for (int i = 1; i < NAMES.size(); i++) {
+            join(NAMES.get(i), hosts.get(i), ownSettings.apply(i).toArray(String[]::new));
+        }
         awaitVoters();
     }
 

@@ -4,6 +4,7 @@ import io.mainstay.testkit.Conditions;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Sends numbered writes from a thread of its own, and remembers which were acknowledged.
 ///
 /// A write that throws has an unknown outcome, as it may when its node restarts.
-abstract class Workload implements AutoCloseable {
+public abstract class Workload implements CheckedLoad {
 
     static final Duration DEADLINE = Duration.ofSeconds(180);
 
@@ -23,6 +24,7 @@ abstract class Workload implements AutoCloseable {
 
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
     private volatile boolean stopped;
+    private Duration interval = INTERVAL;
 
     /// The errors that the clients did not retry by themselves.
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -30,14 +32,27 @@ abstract class Workload implements AutoCloseable {
     /// Returns once the cluster has acknowledged the write.
     abstract void write(int number) throws Exception;
 
-    /// Asserts that everything acknowledged took effect. Called after the last write.
-    abstract void verify() throws Exception;
-
     /// Closes the clients.
     abstract void disconnect() throws Exception;
 
     final void start() {
         thread.start();
+    }
+
+    @Override
+    public final void start(Duration interval) {
+        this.interval = interval;
+        start();
+    }
+
+    @Override
+    public Map<String, Long> progress() {
+        return Map.of("writes", (long) acknowledged.size());
+    }
+
+    @Override
+    public final String lastFailures() {
+        return failures.isEmpty() ? "none" : failures.getLast();
     }
 
     private void run() {
@@ -48,7 +63,7 @@ abstract class Workload implements AutoCloseable {
             } catch (Exception e) {
                 failures.add(e.toString());
             }
-            LockSupport.parkNanos(INTERVAL.toNanos());
+            LockSupport.parkNanos(interval.toNanos());
         }
     }
 
@@ -59,14 +74,12 @@ abstract class Workload implements AutoCloseable {
             Conditions.await(
                     getClass().getSimpleName(), DEADLINE, () -> acknowledged.size() >= wanted);
         } catch (AssertionError e) {
-            throw new AssertionError(
-                    "No progress; last failure: "
-                            + (failures.isEmpty() ? "none" : failures.getLast()),
-                    e);
+            throw new AssertionError("No progress; last failure: " + lastFailures(), e);
         }
     }
 
-    final void stop() throws InterruptedException {
+    @Override
+    public final void stop() throws InterruptedException {
         stopped = true;
         if (thread.isAlive() && !thread.join(DEADLINE)) {
             throw new AssertionError(getClass().getSimpleName() + " is stuck in a write");

@@ -28,21 +28,22 @@ import java.util.stream.Collectors;
 
 /// A ZooKeeper client with all nodes in its connect string. It owns an ephemeral znode, and it
 /// writes, reads and watches a register znode that all clients share.
-final class ZnodeRegisterClient implements AutoCloseable {
+public final class ZnodeRegisterClient implements AutoCloseable {
 
     static final String REGISTER = "/register";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SESSION_MS = 40_000;
 
     /// The state that all clients share, including the highest version that any of them has seen.
-    static final class SharedState {
+    public static final class SharedState {
         final AtomicInteger version = new AtomicInteger();
-        final AtomicInteger operations = new AtomicInteger();
+        public final AtomicInteger operations = new AtomicInteger();
         final AtomicInteger expired = new AtomicInteger();
-        final List<String> violations = new java.util.concurrent.CopyOnWriteArrayList<>();
+        public final List<String> violations = new java.util.concurrent.CopyOnWriteArrayList<>();
     }
 
     private final String addresses;
+    private final Duration interval;
     private volatile ZooKeeper client;
 
     /// The latest version seen through the watch.
@@ -55,7 +56,13 @@ final class ZnodeRegisterClient implements AutoCloseable {
     private volatile boolean stopped;
 
     ZnodeRegisterClient(String addresses, String name, SharedState shared) throws Exception {
+        this(addresses, name, shared, Duration.ofMillis(5));
+    }
+
+    public ZnodeRegisterClient(String addresses, String name, SharedState shared, Duration interval)
+            throws Exception {
         this.addresses = addresses;
+        this.interval = interval;
         this.ephemeralPath = "/" + name;
         this.shared = shared;
         this.client = new ZooKeeper(addresses, SESSION_MS, this::onEvent);
@@ -80,11 +87,23 @@ final class ZnodeRegisterClient implements AutoCloseable {
                         client.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
                         return true;
                     } catch (KeeperException.NodeExistsException made) {
-                        return true;
+                        return !mode.isEphemeral() || keepIfOwned(path);
                     } catch (KeeperException.ConnectionLossException notYet) {
                         return false;
                     }
                 });
+    }
+
+    /// Deletes the znode of a session that the client has abandoned, which would vanish when the
+    /// cluster expires that session. Returns whether the current session owns the znode.
+    private boolean keepIfOwned(String path) throws KeeperException, InterruptedException {
+        Stat stat = new Stat();
+        client.getData(path, false, stat);
+        if (stat.getEphemeralOwner() == client.getSessionId()) {
+            return true;
+        }
+        client.delete(path, -1);
+        return false;
     }
 
     private interface Step {
@@ -142,7 +161,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
         }
         shared.version.accumulateAndGet(seenVersion, Math::max);
         shared.operations.incrementAndGet();
-        Thread.sleep(5);
+        Thread.sleep(interval);
     }
 
     private int read() throws KeeperException, InterruptedException {
@@ -203,7 +222,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
     }
 
     /// Returns the children of the root, read after a `sync`.
-    List<String> rootChildren() {
+    public List<String> rootChildren() {
         return Conditions.awaitValue(
                 "the children of the root",
                 TIMEOUT,

@@ -40,7 +40,7 @@ final class ZooKeeperWorkload extends Workload {
     }
 
     @Override
-    void verify() throws Exception {
+    public void verify() throws Exception {
         assertThat(client.getChildren("/numbers", false).stream().map(Integer::valueOf))
                 .containsAll(acknowledged);
         assertThat(client.exists("/owner", false).getEphemeralOwner())

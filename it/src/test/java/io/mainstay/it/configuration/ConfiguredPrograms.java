@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 
 /// Starts programs with an empty home directory each, so that no client reads an earlier snapshot, and
 /// kills them at the end.
-final class ConfiguredPrograms implements AutoCloseable {
+public final class ConfiguredPrograms implements AutoCloseable {
     private final Path directory;
     private final List<JavaProcess> started = new ArrayList<>();
 
-    ConfiguredPrograms(Path directory) {
+    public ConfiguredPrograms(Path directory) {
         this.directory = directory;
     }
 
-    SpringProgram launch(Path target, String main, String... arguments) {
+    public SpringProgram launch(Path target, String main, String... arguments) {
         return launch(JavaProcess.classpathOf(target), main, arguments);
     }
 

@@ -37,7 +37,7 @@ class CrossProtocolTest {
                 try (ProtocolClient client = protocol.connect(node, true)) {
                     List<Content> contents = new ArrayList<>();
                     while (contents.size() < sent.size()) {
-                        client.receive(contents::add);
+                        client.receive((content, _) -> contents.add(content));
                     }
                     received.put(protocol, contents);
                 }

@@ -32,10 +32,10 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /// A stock client of one protocol, which either publishes to a common topic or consumes its protocol's durable subscription to it.
-interface ProtocolClient extends AutoCloseable {
+public interface ProtocolClient extends AutoCloseable {
     String TOPIC = "news.eu";
     String HOST = "127.0.0.1";
     int TIMEOUT_MS = 10_000;
@@ -50,7 +50,7 @@ interface ProtocolClient extends AutoCloseable {
         STOMP,
         MQTT;
 
-        ProtocolClient connect(TestNode node, boolean consumes) throws Exception {
+        public ProtocolClient connect(TestNode node, boolean consumes) throws Exception {
             return switch (this) {
                 case AMQP_091 -> new Amqp091(node, consumes);
                 case AMQP_10 ->
@@ -78,7 +78,9 @@ interface ProtocolClient extends AutoCloseable {
     void publish(Content content) throws Exception;
 
     /// Passes the next message to the handler and then acks it. Throws if none arrives in time.
-    void receive(Consumer<Content> handler) throws Exception;
+    /// The handler also learns whether it may be a redelivery. HiveMQ's client hides that flag, so
+    /// every MQTT message may be one.
+    void receive(BiConsumer<Content, Boolean> handler) throws Exception;
 
     /// Creates a persistent MQTT session, and a bound queue for each other protocol.
     static void subscribeAll(TestNode node) throws Exception {
@@ -132,13 +134,14 @@ interface ProtocolClient extends AutoCloseable {
         }
 
         @Override
-        public void receive(Consumer<Content> handler) throws Exception {
+        public void receive(BiConsumer<Content, Boolean> handler) throws Exception {
             Delivery next = arrived(deliveries.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             handler.accept(
                     new Content(
                             new String(next.getBody(), UTF_8),
                             next.getProperties().getCorrelationId(),
-                            String.valueOf(next.getProperties().getHeaders().get("region"))));
+                            String.valueOf(next.getProperties().getHeaders().get("region"))),
+                    next.getEnvelope().isRedeliver());
             channel.basicAck(next.getEnvelope().getDeliveryTag(), false);
         }
 
@@ -180,13 +183,14 @@ interface ProtocolClient extends AutoCloseable {
         }
 
         @Override
-        public void receive(Consumer<Content> handler) throws Exception {
+        public void receive(BiConsumer<Content, Boolean> handler) throws Exception {
             Message next = arrived(consumer.receive(TIMEOUT_MS));
             handler.accept(
                     new Content(
                             next.getBody(String.class),
                             next.getJMSCorrelationID(),
-                            next.getStringProperty("region")));
+                            next.getStringProperty("region")),
+                    next.getJMSRedelivered());
             next.acknowledge();
         }
 
@@ -229,13 +233,14 @@ interface ProtocolClient extends AutoCloseable {
         }
 
         @Override
-        public void receive(Consumer<Content> handler) throws Exception {
+        public void receive(BiConsumer<Content, Boolean> handler) throws Exception {
             StompFrame next = expect("MESSAGE");
             handler.accept(
                     new Content(
                             next.getBody(),
                             next.getHeaders().get("correlation-id"),
-                            next.getHeaders().get("region")));
+                            next.getHeaders().get("region")),
+                    "true".equals(next.getHeaders().get("redelivered")));
             connection.ack(next);
         }
 
@@ -286,7 +291,7 @@ interface ProtocolClient extends AutoCloseable {
         }
 
         @Override
-        public void receive(Consumer<Content> handler) throws Exception {
+        public void receive(BiConsumer<Content, Boolean> handler) throws Exception {
             Mqtt5Publish next =
                     arrived(publishes.receive(TIMEOUT_MS, TimeUnit.MILLISECONDS).orElse(null));
             String region =
@@ -301,7 +306,8 @@ interface ProtocolClient extends AutoCloseable {
                             next.getCorrelationData()
                                     .map(data -> UTF_8.decode(data).toString())
                                     .orElse(null),
-                            region));
+                            region),
+                    true);
             next.acknowledge();
         }
 

@@ -71,6 +71,15 @@ public final class GrpcClients implements AutoCloseable {
                         .build());
     }
 
+    public Producer producerWithoutRetries(String topic) throws ClientException {
+        return own(
+                PROVIDER.newProducerBuilder()
+                        .setClientConfiguration(configuration.build())
+                        .setTopics(topic)
+                        .setMaxAttempts(1)
+                        .build());
+    }
+
     public SimpleConsumer simple(String group, String topic) throws ClientException {
         return simple(group, topic, FilterExpression.SUB_ALL);
     }

@@ -2,7 +2,7 @@ package io.mainstay.it.rocketmq.stock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.rocketmq.VerifiedLoad;
+import io.mainstay.it.cluster.CheckedLoad;
 
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
@@ -31,7 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Sends plain, keyed, delayed and transactional messages to one topic. One group consumes them
 /// concurrently. In another, two orderly consumers both claim every queue, so only the locks keep
 /// them apart.
-public final class FaultLoad extends StockClients implements VerifiedLoad {
+public final class FaultLoad extends StockClients implements CheckedLoad {
     private static final Duration RECOVERY = Duration.ofMinutes(2);
     private static final int KEYS = 4;
     private static final int DELAY_MS = 3_000;
@@ -44,31 +44,36 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
     private final Set<String> orderlyBodies = ConcurrentHashMap.newKeySet();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final ExecutorService senders = Executors.newCachedThreadPool();
-    private List<MessageExt> received;
+    private final DefaultMQProducer retrying;
+    private final TransactionMQProducer transactional;
+    private final DefaultMQProducer once;
+    private final List<MessageExt> received;
+    private Duration interval;
 
     private interface Sender {
         void send(int attempt, int succeeded) throws Exception;
     }
 
-    public FaultLoad(String nameServer, String name) {
+    public FaultLoad(String nameServer, String name) throws Exception {
         super(nameServer, name);
-    }
-
-    @Override
-    public void begin() throws Exception {
-        DefaultMQProducer retrying = producerWithTopic();
+        retrying = producerWithTopic();
         retrying.setSendMsgTimeout(3_000);
-        TransactionMQProducer transactional = new TransactionMQProducer(name + "-transactions");
+        transactional = new TransactionMQProducer(name + "-transactions");
         transactional.setTransactionListener(new LocalTransactions());
         transactional.setHeartbeatBrokerInterval(2_000);
         start(transactional).setSendMsgTimeout(3_000);
-        DefaultMQProducer once = new DefaultMQProducer(name + "-timers");
+        once = new DefaultMQProducer(name + "-timers");
         // A resent timer is a second message, like a resent plain one.
         once.setRetryTimesWhenSendFailed(0);
         start(once).setSendMsgTimeout(3_000);
         received = receive(name);
         startOrderlyConsumer();
         startOrderlyConsumer();
+    }
+
+    @Override
+    public void start(Duration interval) {
+        this.interval = interval;
         repeat(
                 "plain",
                 (attempt, _) -> {
@@ -108,7 +113,7 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
         senders.execute(
                 () -> {
                     for (int attempt = 0; !senders.isShutdown(); attempt++) {
-                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(40));
+                        LockSupport.parkNanos(interval.toNanos());
                         try {
                             sender.send(attempt, successes.get(kind));
                             successes.merge(kind, 1, Integer::sum);
@@ -191,17 +196,20 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
     }
 
     @Override
-    public void awaitProgress() {
-        Map.copyOf(successes)
-                .forEach(
-                        (kind, before) ->
-                                await().alias(name + " " + kind)
-                                        .until(() -> successes.get(kind) >= before + 20));
+    public Map<String, Long> progress() {
+        Map<String, Long> counts = new HashMap<>();
+        successes.forEach((kind, count) -> counts.put(kind, (long) count));
+        counts.put("deliveries", (long) received.size());
+        return counts;
+    }
+
+    @Override
+    public void stop() {
+        senders.close();
     }
 
     @Override
     public void verify() {
-        senders.close();
         await().atMost(RECOVERY)
                 .untilAsserted(
                         () -> {
@@ -225,7 +233,6 @@ public final class FaultLoad extends StockClients implements VerifiedLoad {
             }
         }
         assertThat(violations).isEmpty();
-        System.out.println(name + " sent " + successes);
     }
 
     private List<String> missingFrom(Set<String> bodies) {

@@ -1,0 +1,120 @@
+package io.mainstay.it.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.cluster.SmallDisk;
+import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.system.load.ExtraPorts;
+import io.mainstay.it.system.load.LoadContext;
+import io.mainstay.it.system.load.NodeCondition;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.network.ProxiedNetwork;
+import io.mainstay.testkit.network.TestHost;
+import io.mainstay.testkit.network.TestNetwork;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Three nodes with the smallest supported heap, links that can be cut, and one disk that can be
+/// filled.
+final class SystemCluster implements AutoCloseable {
+
+    static final int SIZE = 3;
+
+    private static final int DISK_MIB = 1_024;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
+
+    /// One thread of each kind, since the nodes share their cores with each other and all clients.
+    private static final String[] SETTINGS =
+            Stream.concat(
+                            Stream.of(SmallDisk.SETTINGS),
+                            Stream.of("threads.data-shards=1", "threads.peer-links=1"))
+                    .toArray(String[]::new);
+
+    final TestNetwork network;
+    final SmallDisk disk;
+
+    /// The index of the node on [#disk].
+    final int diskNode;
+
+    final LoadContext context;
+    private final ThreeNodeCluster cluster;
+
+    SystemCluster(Path directory, int diskNode) throws Exception {
+        this.diskNode = diskNode;
+        network = new ProxiedNetwork(SIZE, directory);
+        disk = new SmallDisk(directory.resolve(ThreeNodeCluster.NAMES.get(diskNode)), DISK_MIB);
+        List<TestHost> hosts = new ArrayList<>(network.hosts());
+        hosts.set(diskNode, disk.attachTo(hosts.get(diskNode)));
+        hosts.replaceAll(SystemCluster::withHeap);
+        List<ExtraPorts> ports = Stream.generate(ExtraPorts::reserve).limit(SIZE).toList();
+        cluster =
+                new ThreeNodeCluster(
+                        JavaProcess.sameClasspath(),
+                        directory,
+                        hosts,
+                        node -> ports.get(node).settings(ports),
+                        SETTINGS);
+        context = new LoadContext(nodes(), ports, directory, DRAIN_TIMEOUT);
+    }
+
+    private static TestHost withHeap(TestHost host) {
+        List<String> flags = new ArrayList<>(host.flags());
+        flags.add("-Xmx512m");
+        return new TestHost(host.java(), flags, host.address(), host.peerAddress());
+    }
+
+    List<NodeProcess> nodes() {
+        return cluster.nodes();
+    }
+
+    /// Waits until every node reports that all are up and have caught up.
+    void awaitRecovery() {
+        for (NodeProcess node : nodes()) {
+            awaitStatus(node, "\"state\":\"HEALTHY\"");
+        }
+        nodes().forEach(node -> context.setCondition(node, NodeCondition.HEALTHY));
+    }
+
+    void awaitStatus(NodeProcess node, String text) {
+        Conditions.await(
+                text,
+                Duration.ofMinutes(1),
+                () -> {
+                    assertThat(nodes())
+                            .as("no node has exited")
+                            .allMatch(each -> each.process().isAlive());
+                    String status = TestHttp.get(node.httpUrl() + "/api/v1/cluster").body();
+                    if (!status.contains(text)) {
+                        throw new IOException(status);
+                    }
+                    return true;
+                });
+    }
+
+    /// Returns the log lines that no fault may cause.
+    List<String> fatalLogLines() {
+        return nodes().stream()
+                .flatMap(node -> node.process().log().lines())
+                .filter(
+                        Pattern.compile(
+                                        "OutOfMemoryError|OutOfDirectMemoryError|NullPointerException")
+                                .asPredicate())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+        network.close();
+        disk.close();
+    }
+}
