@@ -539,9 +539,14 @@
         <module>it/fixtures/rocketmq-spring</module>
         <module>it/fixtures/config-peer</module>
         <module>it/fixtures/nacos-frameworks</module>
-        <module>it/fixtures/nacos-peer</module>
         <module>it/fixtures/jms-suites</module>
       </modules>
+    </profile>
+    <!-- A third party's build of the Nacos server, for manual comparisons only. -->
+    <profile>
+      <id>live-nacos</id>
+      <activation><property><name>mainstay.live-nacos</name><value>true</value></property></activation>
+      <modules><module>it/fixtures/nacos-peer</module></modules>
     </profile>
     <!-- Runs tests on the output of an earlier build. Otherwise each build shades the client again,
          which recompiles its dependents and invalidates the start cache of the test nodes. -->

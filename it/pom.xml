@@ -320,10 +320,6 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>
-          <groupId>io.mainstay</groupId><artifactId>mainstay-nacos-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
           <groupId>io.mainstay</groupId><artifactId>mainstay-jms-suites</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
@@ -394,6 +390,16 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>live-nacos</id>
+      <activation><property><name>mainstay.live-nacos</name><value>true</value></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.mainstay</groupId><artifactId>mainstay-nacos-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

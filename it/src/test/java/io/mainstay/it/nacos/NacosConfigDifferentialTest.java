@@ -26,7 +26,7 @@ class NacosConfigDifferentialTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @EnabledIfSystemProperty(named = "mainstay.live-nacos", matches = "true")
     void nacosGivesTheRecordedResponses() throws Exception {
         try (var nacos = NacosServerProcess.start(home)) {
             recording.verifyNacos(nacos.address());

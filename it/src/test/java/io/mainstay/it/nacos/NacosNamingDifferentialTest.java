@@ -42,7 +42,7 @@ class NacosNamingDifferentialTest {
     @BeforeAll
     static void start(@TempDir Path home) throws IOException {
         node = EmbeddedNode.start(home.resolve("node"));
-        if (Boolean.getBoolean("mainstay.long")) {
+        if (Boolean.getBoolean("mainstay.live-nacos")) {
             nacos = NacosServerProcess.start(home.resolve("nacos"));
         }
     }
@@ -67,14 +67,14 @@ class NacosNamingDifferentialTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @EnabledIfSystemProperty(named = "mainstay.live-nacos", matches = "true")
     void nacosGivesTheRecordedResponses() throws Exception {
         recording.verifyNacos(nacos.address());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V2", "V3"})
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @EnabledIfSystemProperty(named = "mainstay.live-nacos", matches = "true")
     void grpcClientSeesTheSameInstances(NacosClientVersion version) {
         assertThat(
                         JsonComparison.differences(
