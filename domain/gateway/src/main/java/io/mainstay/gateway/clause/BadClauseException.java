@@ -6,6 +6,7 @@ public final class BadClauseException extends Exception {
     private static final long serialVersionUID = 1L;
 
     public BadClauseException(String message) {
-        super(message);
+        // No stack trace: only the message is shown, and one file may cause thousands of these.
+        super(message, null, false, false);
     }
 }

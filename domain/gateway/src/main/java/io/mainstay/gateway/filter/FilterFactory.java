@@ -70,6 +70,9 @@ public final class FilterFactory {
                     "SetStatus",
                     "StripPrefix");
 
+    /// Joined once, because a file may have thousands of unknown filters.
+    private static final String ALLOWED = String.join(", ", NAMES);
+
     private FilterFactory() {}
 
     public static List<String> names() {
@@ -159,8 +162,7 @@ public final class FilterFactory {
         }
         if (filter == null) {
             throw new BadClauseException(
-                    "unknown filter '%s', allowed: %s"
-                            .formatted(clause.name(), String.join(", ", NAMES)));
+                    "unknown filter '" + clause.name() + "', allowed: " + ALLOWED);
         }
         return filter;
     }
