@@ -6,6 +6,7 @@ import org.apache.kafka.common.Uuid;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,9 @@ final class ReplicaMoveScenario {
     /// The node that must not host each group; 0 for none.
     private final int[] excluded;
 
+    /// Has one element for each pending removal of a replica.
+    private final List<RaftGroup> removing = new ArrayList<>();
+
     ReplicaMoveScenario(KernelSimulation simulation) {
         this.simulation = simulation;
         this.excluded = new int[simulation.groupCount];
@@ -39,13 +43,14 @@ final class ReplicaMoveScenario {
     }
 
     /// A group survives one voter with a deleted replica at a time. So the next move waits until
-    /// every node is a voter with its present replica.
+    /// every node is a voter with its present replica, and is not deleting it.
     private boolean hasOnlyLiveVoters(int group) {
         return IntStream.rangeClosed(1, simulation.nodes)
                 .mapToObj(simulation::node)
                 .allMatch(
                         member ->
                                 member.hosts(group)
+                                        && !removing.contains(member.group(group))
                                         && member.group(group)
                                                 .status()
                                                 .voters()
@@ -96,8 +101,12 @@ final class ReplicaMoveScenario {
                     member.groups.addReplicas(Set.of(group), simulation.groupCount - 1),
                     () -> counts.replicasAdded++);
         } else if (!isWanted(member.id, group) && member.hosts(group)) {
+            RaftGroup replica = member.group(group);
+            removing.add(replica);
+            CompletableFuture<Boolean> removal = member.groups.removeReplicas(Set.of(group));
+            var unused = removal.whenComplete((_, _) -> removing.remove(replica));
             onChanged(
-                    member.groups.removeReplicas(Set.of(group)),
+                    removal,
                     () -> {
                         counts.replicasRemoved++;
                         requireNoSnapshot(member, group);
