@@ -6,9 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,14 +35,15 @@ public final class NodeProcess extends TestNode {
                     "--enable-native-access=ALL-UNNAMED",
                     "-Djava.net.preferIPv4Stack=true");
 
+    /// The settings that an earlier release rejects because it lacks their module, by class path.
+    /// Finding one costs a failed start.
+    private static final Map<String, Set<String>> UNKNOWN_SETTINGS = new ConcurrentHashMap<>();
+
     private final Path java;
     private final List<String> flags;
     private String classpath;
     private final Path home;
     private final List<String> settings;
-
-    /// Settings that an earlier release rejects because it lacks their module.
-    private final Set<String> unknownSettings = new HashSet<>();
 
     private JavaProcess process;
 
@@ -78,7 +80,7 @@ public final class NodeProcess extends TestNode {
     /// @param extraFlags additional JVM flags
     public static NodeProcess start(
             Path java, List<String> extraFlags, Path home, String... settings) {
-        List<String> flags = new ArrayList<>(AotStartCache.flags());
+        List<String> flags = new ArrayList<>();
         flags.add(C1_ONLY_FLAG);
         if (System.getProperty(HASH_COST) != null) {
             flags.add("-D" + HASH_COST + "=" + System.getProperty(HASH_COST));
@@ -127,7 +129,6 @@ public final class NodeProcess extends TestNode {
     /// Like [#restart()], but runs another release.
     public Duration restart(String otherClasspath) {
         classpath = otherClasspath;
-        unknownSettings.clear();
         return restart();
     }
 
@@ -137,21 +138,25 @@ public final class NodeProcess extends TestNode {
     }
 
     private JavaProcess launch() {
+        Set<String> unknown =
+                UNKNOWN_SETTINGS.computeIfAbsent(classpath, _ -> ConcurrentHashMap.newKeySet());
         while (true) {
+            Set<String> omitted = Set.copyOf(unknown);
             try {
-                return launchOnce();
+                return launchOnce(omitted);
             } catch (IllegalStateException failure) {
                 Matcher setting = UNKNOWN_SETTING.matcher(String.valueOf(failure.getMessage()));
                 if (classpath.equals(JavaProcess.sameClasspath())
                         || !setting.find()
-                        || !unknownSettings.add(setting.group(1))) {
+                        || omitted.contains(setting.group(1))) {
                     throw failure;
                 }
+                unknown.add(setting.group(1));
             }
         }
     }
 
-    private JavaProcess launchOnce() {
+    private JavaProcess launchOnce(Set<String> omittedSettings) {
         Path ready = home.resolve("ready.json");
         Path output = home.resolve("node.log");
         int before;
@@ -164,19 +169,17 @@ public final class NodeProcess extends TestNode {
         }
         List<String> arguments = new ArrayList<>();
         arguments.addAll(List.of("start", "--data", home.resolve("data").toString()));
-        portSettings().forEach(setting -> arguments.addAll(List.of("-X", setting)));
-        for (String setting : settings) {
+        List<String> all = new ArrayList<>(portSettings());
+        all.addAll(settings);
+        all.removeIf(setting -> omittedSettings.contains(setting.split("=", 2)[0]));
+        for (String setting : all) {
             arguments.addAll(setting.startsWith("--") ? List.of(setting) : List.of("-X", setting));
-        }
-        for (String key : unknownSettings) {
-            int at = indexOf(arguments, key + "=");
-            arguments.subList(at - 1, at + 1).clear();
         }
         arguments.addAll(List.of("--ready-file", ready.toString()));
         JavaProcess started =
                 JavaProcess.start(
                         new JavaProcess.Command(
-                                "node", java, flags, classpath, MAIN, arguments, output));
+                                "node", java, launchFlags(), classpath, MAIN, arguments, output));
         try {
             String json =
                     Conditions.awaitValue(
@@ -194,13 +197,14 @@ public final class NodeProcess extends TestNode {
         }
     }
 
-    private static int indexOf(List<String> arguments, String start) {
-        for (int i = 0; i < arguments.size(); i++) {
-            if (arguments.get(i).startsWith(start)) {
-                return i;
-            }
+    /// Adds the start cache whenever a short-lived node runs this build, also after an upgrade.
+    private List<String> launchFlags() {
+        List<String> all = new ArrayList<>();
+        if (flags.contains(C1_ONLY_FLAG) && classpath.equals(JavaProcess.sameClasspath())) {
+            all.addAll(AotStartCache.flags());
         }
-        throw new IllegalStateException("no " + start + " in " + arguments);
+        all.addAll(flags);
+        return all;
     }
 
     private static @org.jspecify.annotations.Nullable String readyFile(
