@@ -3,6 +3,7 @@ package fixture;
 import org.springframework.stereotype.Component;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -89,6 +90,11 @@ public class ActionScenarios {
         }
         threads.shutdown();
         return AtScenarios.end(xid, how);
+    }
+
+    /** Calls the second phase of a rollback, as a faulty coordinator would. */
+    public String cancel(String xid) {
+        return String.valueOf(points.cancel(new BusinessActionContext(xid, "1", Map.of())));
     }
 
     /** Lists the distinct second-phase calls of a transaction. */

@@ -2,12 +2,14 @@ package io.mainstay.it.cluster;
 
 import com.google.common.collect.Iterators;
 import com.netflix.appinfo.ApplicationInfoManager;
+import com.netflix.appinfo.InstanceInfo;
 import com.netflix.appinfo.InstanceInfo.InstanceStatus;
 import com.netflix.appinfo.MyDataCenterInstanceConfig;
 import com.netflix.appinfo.providers.EurekaConfigBasedInstanceInfoProvider;
 import com.netflix.discovery.CacheRefreshedEvent;
 import com.netflix.discovery.DefaultEurekaClientConfig;
 import com.netflix.discovery.DiscoveryClient;
+import com.netflix.discovery.shared.transport.TransportClientFactory;
 import com.netflix.discovery.shared.transport.jersey3.Jersey3TransportClientFactories;
 
 import org.glassfish.jersey.internal.ServiceFinder;
@@ -148,6 +150,22 @@ public final class NetflixEurekaClient implements HealthyRegistryClient {
         public int getEurekaServerConnectTimeoutSeconds() {
             return TIMEOUT_SECONDS;
         }
+    }
+
+    /// Returns the factory of the client's transport, which reports the status of each request.
+    public static TransportClientFactory transports() {
+        return Jersey3TransportClientFactories.getInstance()
+                .newTransportClientFactory(
+                        new Client(List.of()), List.of(), instance("netflix", "transport", 1));
+    }
+
+    public static InstanceInfo instance(String application, String id, int leaseSeconds) {
+        return new InstanceInfo.Builder(
+                        new EurekaConfigBasedInstanceInfoProvider(new Instance(id, leaseSeconds))
+                                .get())
+                .setAppName(application)
+                .setStatus(InstanceStatus.UP)
+                .build();
     }
 
     /// Returns an instance's metadata from the client's cache.

@@ -3,6 +3,8 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.transactions.FakeBranchService;
+import io.mainstay.it.transactions.StockDtmClient;
+import io.mainstay.it.transactions.StockDtmClient.Step;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -17,6 +19,7 @@ public final class SagaWorkload extends Workload {
 
     private final List<NodeProcess> nodes;
     private final FakeBranchService branches = new FakeBranchService();
+    private final StockDtmClient client = new StockDtmClient();
 
     public SagaWorkload(List<NodeProcess> nodes) throws IOException {
         this.nodes = nodes;
@@ -27,28 +30,25 @@ public final class SagaWorkload extends Workload {
         return number % 2 == 1;
     }
 
-    private String url(int number, String path) {
+    private String address(int number) {
         NodeProcess node = nodes.get(number % nodes.size());
-        return "http://" + node.address() + ":" + node.dtmPort() + "/api/dtmsvr/" + path;
+        return node.address() + ":" + node.dtmPort();
+    }
+
+    private String url(int number, String path) {
+        return "http://" + address(number) + "/api/dtmsvr/" + path;
     }
 
     @Override
     void write(int number) throws Exception {
-        String saga =
-                """
-                {"gid": "saga-%d", "trans_type": "saga", "retry_interval": 1, "payloads": ["{}", "{}"],
-                 "steps": [{"action": "%s", "compensate": "%s"}, {"action": "%s", "compensate": "%s"}]}
-                """
-                        .formatted(
-                                number,
-                                branches.url("/reserve"),
-                                branches.url("/release"),
+        client.submitSaga(
+                address(number),
+                "saga-" + number,
+                List.of(
+                        new Step(branches.url("/reserve"), branches.url("/release")),
+                        new Step(
                                 branches.url(fails(number) ? "/decline" : "/pay"),
-                                branches.url("/refund"));
-        TestHttp.Response response = TestHttp.call("POST", url(number, "submit"), saga);
-        if (response.status() != 200) {
-            throw new IOException(response.toString());
-        }
+                                branches.url("/refund"))));
     }
 
     @Override
@@ -76,7 +76,8 @@ public final class SagaWorkload extends Workload {
     }
 
     @Override
-    void disconnect() {
+    void disconnect() throws IOException {
         branches.close();
+        client.close();
     }
 }

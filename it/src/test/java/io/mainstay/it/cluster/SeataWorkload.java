@@ -47,6 +47,12 @@ public final class SeataWorkload extends Workload {
         xids.put(number, result.xid());
     }
 
+    /// Plants a bug: commits a transaction, and then cancels its branch.
+    public void commitAndCancel() throws Exception {
+        write(0);
+        application.call("actions/cancel?" + xids.get(0));
+    }
+
     @Override
     public void verify() throws Exception {
         for (var transaction : xids.entrySet()) {

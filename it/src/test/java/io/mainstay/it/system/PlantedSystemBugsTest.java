@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.cluster.RedisProbe;
+import io.mainstay.it.cluster.SeataWorkload;
+import io.mainstay.it.rocketmq.GrpcClients;
 import io.mainstay.it.rocketmq.stock.StockClients;
 import io.mainstay.it.system.check.ExpectedFailures;
 import io.mainstay.it.system.check.Violation;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +48,7 @@ class PlantedSystemBugsTest {
 
     private final LoadContext context =
             new LoadContext(List.of(node), ports, directory, DRAIN_TIMEOUT);
-    private final RunningLoads loads = new RunningLoads();
+    private final RunningLoads loads = new RunningLoads(LoadRate.NORMAL);
 
     @BeforeAll
     static void startNode() {
@@ -198,6 +202,44 @@ class PlantedSystemBugsTest {
         loads.awaitProgress();
         assertThat(loads.stop()).isEmpty();
         assertFailsWith("transactions are atomic");
+    }
+
+    @Test
+    void repeatedRocketMqGrpcMessageIsFound() throws Exception {
+        loads.start(context, List.of(LoadCatalog.ROCKETMQ_GRPC));
+        try (GrpcClients other = new GrpcClients(node.rocketMqGrpcAddress())) {
+            other.producerWithoutRetries("shipments")
+                    .send(GrpcClients.message("shipments", "1").setMessageGroup("all").build());
+        }
+        loads.awaitProgress();
+        assertThat(loads.stop()).isEmpty();
+
+        assertReported("rocketmq-grpc DUPLICATE acknowledged");
+    }
+
+    @Test
+    void compensationOfASucceededSagaIsFound() throws Exception {
+        runAndStop(LoadCatalog.DTM);
+        String saga =
+                TestHttp.get("http://127.0.0.1:" + node.dtmPort() + "/api/dtmsvr/query?gid=saga-0")
+                        .body();
+        String refund =
+                JsonMapper.shared().readTree(saga).findValuesAsString("url").stream()
+                        .filter(url -> url.endsWith("/refund"))
+                        .findFirst()
+                        .orElseThrow();
+        call("POST", refund + "?gid=saga-0&op=compensate", "{}");
+
+        assertFailsWith("/refund");
+    }
+
+    @Test
+    void cancelledBranchOfACommittedTransactionIsFound() throws Exception {
+        try (SeataWorkload load = new SeataWorkload(directory, List.of(node))) {
+            load.commitAndCancel();
+
+            assertThatThrownBy(load::verify).hasMessageContaining("cancel:null");
+        }
     }
 
     @Test

@@ -21,9 +21,6 @@ import java.util.function.Predicate;
 /// Starts, monitors, verifies and closes a set of loads together.
 final class RunningLoads implements AutoCloseable {
 
-    /// Enough to include an operation that began after the wait did.
-    private static final int PROGRESS = 3;
-
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private interface LoadAction {
@@ -31,13 +28,18 @@ final class RunningLoads implements AutoCloseable {
     }
 
     private final Map<LoadCatalog, CheckedLoad> loads = new EnumMap<>(LoadCatalog.class);
+    private final LoadRate rate;
+
+    RunningLoads(LoadRate rate) {
+        this.rate = rate;
+    }
 
     void start(LoadContext context, List<LoadCatalog> entries) throws Exception {
         for (LoadCatalog entry : entries) {
             loads.put(entry, entry.create(context));
         }
         for (LoadCatalog entry : entries) {
-            loads.get(entry).start(entry.interval());
+            loads.get(entry).start(entry.interval().dividedBy(rate.factor()));
         }
         awaitProgress();
     }
@@ -73,7 +75,7 @@ final class RunningLoads implements AutoCloseable {
     }
 
     void awaitProgress(Predicate<String> operations) {
-        awaitProgress(operations, PROGRESS, TIMEOUT);
+        awaitProgress(operations, rate.minProgress(), TIMEOUT);
     }
 
     /// Waits until each of the operations has succeeded `count` more times.

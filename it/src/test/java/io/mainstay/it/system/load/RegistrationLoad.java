@@ -1,11 +1,15 @@
 package io.mainstay.it.system.load;
 
-import io.mainstay.it.cluster.HeartbeatingClient;
+import com.netflix.discovery.shared.resolver.DefaultEndpoint;
+import com.netflix.discovery.shared.transport.TransportClientFactory;
+
+import io.mainstay.it.cluster.NetflixEurekaClient;
 import io.mainstay.it.cluster.RegistryPoller;
 import io.mainstay.it.system.check.Anomaly;
 import io.mainstay.it.system.check.Violation;
 import io.mainstay.testkit.NodeProcess;
 
+import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,20 +23,26 @@ final class RegistrationLoad extends LoopingLoad {
     private static final int LEASE_SECONDS = 24 * 3_600;
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final TransportClientFactory transports = NetflixEurekaClient.transports();
     private int next;
 
     RegistrationLoad(LoadContext context) {
         super(context);
+        own(transports::shutdown);
         repeat("registrations", this::register);
     }
 
     private void register(NodeProcess node) throws Exception {
         String application = "KNOWN" + next % 5;
         String id = "known-" + next % MAX_INSTANCES;
-        RegisterLoad.call(
-                "POST",
-                node.eurekaUrl() + "apps/" + application,
-                HeartbeatingClient.instance(application, id, LEASE_SECONDS));
+        int status =
+                transports
+                        .newClient(new DefaultEndpoint(node.eurekaUrl()))
+                        .register(NetflixEurekaClient.instance(application, id, LEASE_SECONDS))
+                        .getStatusCode();
+        if (status != 204) {
+            throw new IOException("Registration failed with status " + status);
+        }
         acknowledged.add(id);
         next++;
     }

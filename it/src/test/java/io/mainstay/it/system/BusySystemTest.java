@@ -1,0 +1,33 @@
+package io.mainstay.it.system;
+
+import io.mainstay.it.system.load.LoadCatalog;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.concurrent.TimeUnit;
+
+/// Runs fewer loads than [SystemTest] at a higher rate, so that each fault hits writes in flight.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class BusySystemTest {
+
+    @Test
+    @Timeout(value = 6, unit = TimeUnit.HOURS)
+    void everyAcknowledgedWriteIsAccountedFor(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+        new SystemRun(
+                        LoadRate.HIGH,
+                        EnumSet.of(
+                                LoadCatalog.FAN_OUT,
+                                LoadCatalog.ROCKETMQ_4,
+                                LoadCatalog.ROCKETMQ_5,
+                                LoadCatalog.REDIS),
+                        EnumSet.complementOf(EnumSet.of(SystemFault.FULL_DISK)))
+                .run(directory, Path.of("target", "faults-busy.html"));
+    }
+}
