@@ -10,6 +10,7 @@ import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
 
+import java.io.IOException;
 import java.util.Map;
 
 /// Sends numbers with ActiveMQ's client, and never repeats a send.
@@ -43,6 +44,13 @@ record JmsSender(Connection connection, Session session, MessageProducer produce
 
     @Override
     public void close() throws JMSException {
-        connection.close();
+        try {
+            connection.close();
+        } catch (JMSException e) {
+            // A node disconnects after a commit whose outcome is unknown.
+            if (!(e.getCause() instanceof IOException)) {
+                throw e;
+            }
+        }
     }
 }
