@@ -8,6 +8,7 @@ import io.mainstay.messaging.queue.state.QueueState;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -87,9 +88,15 @@ public final class LeaderQueueRegistry {
     }
 
     /// Opens new queues before they become visible in the topology. [#onTopologyChanged] follows.
+    ///
+    /// The lowest id is first, because another thread proposes the publishes to all queues up to
+    /// [#newestQueue] meanwhile. One that precedes its queue's opening is confirmed and dropped.
     public void onQueuesDeclared(Collection<QueueView> changed) {
         if (dispatcher.isLeader()) {
-            changed.stream().filter(view -> !queues.containsKey(view.id())).forEach(this::add);
+            changed.stream()
+                    .filter(view -> !queues.containsKey(view.id()))
+                    .sorted(Comparator.comparingLong(QueueView::id))
+                    .forEach(this::add);
         }
     }
 
