@@ -15,6 +15,7 @@ import io.mainstay.testkit.NodeProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -41,7 +42,8 @@ class ShardStressTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    @TempDir Path home;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path home;
 
     @AfterEach
     void stopClients() {
@@ -127,8 +129,16 @@ class ShardStressTest {
                                 "x-dead-letter-routing-key",
                                 target));
                 channel.basicPublish("", source, PERSISTENT, body(round));
+                // Auto-ack would allow a loss if an overloaded cluster elects a new leader.
                 channel.basicConsume(
-                        target, true, (_, message) -> received.add(message.getBody()), _ -> {});
+                        target,
+                        false,
+                        (_, message) -> {
+                            channel.basicAck(message.getEnvelope().getDeliveryTag(), false);
+                            received.add(message.getBody());
+                        },
+                        _ -> {});
+                channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
                 assertThat(received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .as(target)
                         .isEqualTo(body(round));
