@@ -51,7 +51,7 @@ class ClusterUpTest {
 
     @Test
     void sixNodesStartAlthoughAnEphemeralPortIsTaken(@TempDir Path directory) {
-        assumeTrue(NamespaceNetwork.isSupported(), "needs root and iproute2");
+        assumeTrue(NamespaceNetwork.isSupported(), "needs root, iproute2 and nftables");
         List<String> flags = new ArrayList<>(JavaProcess.quickStartFlags("256m"));
         flags.add("--enable-native-access=ALL-UNNAMED");
         flags.addAll(AotStartCache.flags());
