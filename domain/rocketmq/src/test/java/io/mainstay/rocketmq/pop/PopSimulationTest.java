@@ -216,7 +216,7 @@ class PopSimulationTest {
                                 () ->
                                         group.compareAndSet(
                                                 partition,
-                                                overwritesResets && isReplaying
+                                                overwritesResets && group.wasReset()
                                                         ? group.offsets.getOrDefault(
                                                                 partition, expected)
                                                         : expected,

@@ -70,6 +70,10 @@ final class SimulatedGroup {
         queue.add(new StoredMessage(topic.name(), index, queue.size(), ++lastId, 0, message));
     }
 
+    boolean wasReset() {
+        return wasReset;
+    }
+
     void reset() {
         wasReset = true;
         handled.clear();
