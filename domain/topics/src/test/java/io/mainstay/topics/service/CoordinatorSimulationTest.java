@@ -124,8 +124,17 @@ class CoordinatorSimulationTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void deposedLeaderServingOffsetsIsDetected() {
-        assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
+        assertThat(
+                        SimulationRunner.firstFailure(
+                                100, 3, EVERY_FAULT, () -> new Clients(true).withoutStreams()))
                 .containsAnyOf("was acknowledged", "never committed");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void staleEndOffsetIsDetected() {
+        assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
+                .contains("is stale");
     }
 
     private static final class Clients implements SimWorkload {
@@ -144,10 +153,17 @@ class CoordinatorSimulationTest {
         private final Map<SimHost, SimulatedBroker> byHost = new IdentityHashMap<>();
         private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
         private final boolean readsWithoutBarrier;
+        private boolean hasStreams = true;
         private SimulatedCluster cluster;
 
         Clients(boolean readsWithoutBarrier) {
             this.readsWithoutBarrier = readsWithoutBarrier;
+        }
+
+        /// Omits the stream clients, which notice a stale read before the consumer groups do.
+        Clients withoutStreams() {
+            hasStreams = false;
+            return this;
         }
 
         @Override
@@ -168,7 +184,9 @@ class CoordinatorSimulationTest {
             }
             cluster.brokers.put(host.node(), broker);
             host.every(100 * MS, () -> injectRejections(broker));
-            var _ = new SimulatedStreamClient(broker, cluster, ledger);
+            if (hasStreams) {
+                var _ = new SimulatedStreamClient(broker, cluster, ledger);
+            }
         }
 
         private void injectRejections(SimulatedBroker broker) {
