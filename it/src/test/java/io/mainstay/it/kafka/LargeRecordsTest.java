@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -302,7 +303,10 @@ class LargeRecordsTest {
     static void create(NodeProcess at, String topic, Map<String, String> settings)
             throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(at))) {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic(topic, Optional.of(1), Optional.empty())
+                                            .configs(settings)))
                     .all()
                     .get();
         }
