@@ -29,6 +29,8 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- The tests share one set of packages. -->
+      <plugin><artifactId>maven-surefire-plugin</artifactId><configuration><forkCount>1</forkCount></configuration></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
