@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.LogMarker;
@@ -11,6 +12,7 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerThreads;
 import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 
@@ -45,6 +47,9 @@ class TcpClusterTest {
 
     private final List<ClusterNode> members = new ArrayList<>();
     private int snapshotEntries = 100_000;
+
+    /// Passes for the clocks of the groups, but not for timeouts.
+    private volatile Duration skippedTime = Duration.ZERO;
 
     private volatile CompletableFuture<Void> syncsAllowed = CompletableFuture.completedFuture(null);
 
@@ -90,6 +95,11 @@ class TcpClusterTest {
                             },
                             new GroupWiring(link) {
                                 @Override
+                                public GroupClock newClock(int group, Clock clock) {
+                                    return new GroupClock(withSkippedTime(clock));
+                                }
+
+                                @Override
                                 public InitialVoters initialVoters(NodeIdentity identity) {
                                     return bootstrappedTogether
                                             ? SimNode.voters(VOTERS)
@@ -115,6 +125,20 @@ class TcpClusterTest {
         for (ClusterNode member : members) {
             member.close();
         }
+    }
+
+    private Clock withSkippedTime(Clock clock) {
+        return new Clock() {
+            @Override
+            public long wallMs() {
+                return clock.wallMs() + skippedTime.toMillis();
+            }
+
+            @Override
+            public long nanoTime() {
+                return clock.nanoTime() + skippedTime.toNanos();
+            }
+        };
     }
 
     private ClusterNode leader() {
@@ -235,6 +259,25 @@ class TcpClusterTest {
         public Object unknown(String message) {
             return message;
         }
+    }
+
+    @Test
+    void replicaThatCatchesUpWithAnIdleGroupGetsThePresentTime() throws Exception {
+        connect(true);
+        members.subList(0, 2).forEach(member -> member.groups.start());
+        apply(leader(), 1);
+        skippedTime = Duration.ofHours(8);
+        long presentMs = leader().groups.group(1).timeMs();
+
+        ClusterNode late = members.getLast();
+        late.groups.start();
+
+        await().atMost(LONG)
+                .until(
+                        () ->
+                                late.groups.group(1).status().appliedOffset()
+                                        >= leader().groups.group(1).status().appliedOffset());
+        await().atMost(LONG).until(() -> late.groups.group(1).timeMs() >= presentMs);
     }
 
     @Test

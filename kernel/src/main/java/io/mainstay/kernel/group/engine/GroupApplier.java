@@ -66,6 +66,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     private final JournalPayloadStore payloads;
     private final SnapshotScheduler snapshotScheduler;
     private final LargeCommandReader largeCommandReader;
+    private final GroupClockSynchronizer time;
     private long nextOffset;
     private int lastEpoch;
 
@@ -96,6 +97,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
             Threads threads,
             Runnable wake) {
         this.group = group;
+        this.time = new GroupClockSynchronizer(group);
         this.log = log;
         this.machines = machines;
         this.snapshots = snapshots;
@@ -138,7 +140,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();
         lastTimeMs = state.timeMs();
-        group.time.onEntryApplied(lastTimeMs, false);
+        time.onEntryApplied(lastTimeMs, false);
         entryBytes = state.entryBytes();
         if (!log.coversSnapshot(id)) {
             payloads.discardReplayed();
@@ -297,7 +299,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         if (nextOffset > before) {
             if (hasNewTimestamp) {
                 hasNewTimestamp = false;
-                group.time.onEntryApplied(
+                time.onEntryApplied(
                         lastTimeMs, group.leaderTerm < 0 && nextOffset > log.endAtStart());
             }
             group.applied = nextOffset - 1;
