@@ -26,12 +26,8 @@ final class GroupClockSynchronizer {
 
     /// See [GroupClock#onEntryApplied].
     void onEntryApplied(long timestampMs, boolean live) {
-        if (!live) {
-            group.time.onEntryApplied(timestampMs, false);
-            return;
-        }
         long beforeMs = group.timeMs();
-        group.time.onEntryApplied(timestampMs, true);
+        group.time.onEntryApplied(timestampMs, live);
         if (isBehind(beforeMs)) {
             mayLag = true;
         }
