@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 
+import io.mainstay.it.cluster.SmallDisk;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -16,9 +17,7 @@ import org.apache.qpid.protonj2.client.Sender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,17 +25,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Tests a node whose free disk space falls below the watermark while clients publish and consume.
 class FullDiskTest {
-    /// Some file systems report free space half a minute late.
-    private static final Duration ALARM_TIMEOUT = Duration.ofMinutes(3);
-
-    private static final int MIB = 1 << 20;
+    private static final Duration ALARM_TIMEOUT = Duration.ofMinutes(1);
     private static final int MESSAGES = 100;
-
-    /// The initial free space above the watermark. It is generous because other processes use the
-    /// same disk.
-    private static final long HEADROOM_BYTES = 1_024L * MIB;
-
-    private static final int BALLAST_MIB = 2_560;
     private static final String QUEUE = "under-a-full-disk";
 
     @TempDir Path directory;
@@ -46,15 +36,12 @@ class FullDiskTest {
         assumeTrue(
                 System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
                 "only our own node's disk");
-        assumeTrue(Boolean.getBoolean("mainstay.long"), "writes gigabytes: with --long");
-        long free = directory.toFile().getUsableSpace();
-        assumeTrue(
-                free > HEADROOM_BYTES + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
-        Path ballast = directory.resolve("ballast");
-        try (NodeProcess node =
+        assumeTrue(Boolean.getBoolean("mainstay.long"), "fills a disk: with --long");
+        assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
+        try (SmallDisk disk = new SmallDisk(directory);
+                NodeProcess node =
                         NodeProcess.start(
-                                directory.resolve("node"),
-                                "disk.watermark-bytes=" + (free - HEADROOM_BYTES));
+                                disk.host().java(), List.of(), directory, SmallDisk.SETTINGS);
                 Client amqp10 = Client.create()) {
             BrokerFixture broker = BrokerFixture.of(node);
             // These connections are left to die with the node. The node does not read a blocked
@@ -79,7 +66,7 @@ class FullDiskTest {
             Conditions.Condition hasCredit = () -> sender.trySend(Message.create("m")) != null;
             Conditions.await("link credit", ALARM_TIMEOUT, hasCredit);
 
-            write(ballast);
+            disk.fill();
             Conditions.await(
                     "the publisher to be blocked", ALARM_TIMEOUT, () -> !notifications.isEmpty());
             assertThat(notifications.getFirst()).contains("low on disk");
@@ -98,7 +85,7 @@ class FullDiskTest {
             }
             assertThat(inbox.isEmpty()).as("what waits is not in the queue").isTrue();
 
-            Files.delete(ballast);
+            disk.free();
             Conditions.await(
                     "the publisher to go on", ALARM_TIMEOUT, () -> notifications.size() > 1);
             assertThat(notifications.get(1)).isEqualTo("unblocked");
@@ -106,7 +93,7 @@ class FullDiskTest {
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             assertThat(inbox.nextText()).isEqualTo("late");
 
-            write(ballast);
+            disk.fill();
             Conditions.await(
                     "it to be blocked again", ALARM_TIMEOUT, () -> notifications.size() > 2);
             consumer.basicAck(MESSAGES + 1, false);
@@ -122,7 +109,7 @@ class FullDiskTest {
                         .as("acknowledged on a full disk, and still there after a start")
                         .isLessThanOrEqualTo(1);
                 AmqpTestContext.drain(channel, QUEUE);
-                Files.delete(ballast);
+                disk.free();
                 Channel later = connection.createChannel();
                 later.confirmSelect();
                 AmqpTestContext.send(later, QUEUE, "after");
@@ -135,17 +122,5 @@ class FullDiskTest {
     private static void awaitEmpty(Connection connection) throws IOException {
         Channel channel = connection.createChannel();
         AmqpTestContext.awaitReady(channel, QUEUE, 0);
-    }
-
-    /// Writes real bytes, because a sparse file uses no space.
-    private static void write(Path ballast) throws IOException {
-        byte[] block = new byte[MIB];
-        new java.util.Random(1).nextBytes(block);
-        try (FileOutputStream out = new FileOutputStream(ballast.toFile())) {
-            for (int i = 0; i < BALLAST_MIB; i++) {
-                out.write(block);
-            }
-            out.getFD().sync();
-        }
     }
 }

@@ -31,7 +31,7 @@ public final class SmallDisk implements AutoCloseable {
     /// Keeps the namespace alive. It exits with this JVM, which holds its standard input.
     private final Process holder;
 
-    SmallDisk(Path home) throws IOException {
+    public SmallDisk(Path home) throws IOException {
         this(home, 512);
     }
 
@@ -60,7 +60,7 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /// Returns a host whose node has its data directory on this disk.
-    TestHost host() throws IOException {
+    public TestHost host() throws IOException {
         return attachTo(TestHost.local());
     }
 
@@ -78,7 +78,7 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /// Brings the free space below the watermark.
-    void fill() throws IOException {
+    public void fill() throws IOException {
         write(sizeMib - 212);
     }
 
