@@ -20,6 +20,9 @@ final class GroupClockSynchronizer {
     private final AtomicBoolean isPending = new AtomicBoolean();
     private volatile boolean mayLag;
 
+    /// Doubles with each slower response, so that the requests cannot keep a cluster overloaded.
+    private volatile long maxRoundTripMs = TOLERANCE_MS;
+
     GroupClockSynchronizer(LocalGroup group) {
         this.group = group;
     }
@@ -50,13 +53,14 @@ final class GroupClockSynchronizer {
 
     /// A slow response carries an old timestamp too. After a quick failure, the next entry retries.
     private void onOutcome(ProposalOutcome outcome, long startNanos) {
-        boolean wasSlow =
-                TimeUnit.NANOSECONDS.toMillis(group.clock.nanoTime() - startNanos) > TOLERANCE_MS;
+        long roundTripMs = TimeUnit.NANOSECONDS.toMillis(group.clock.nanoTime() - startNanos);
         if (outcome instanceof ProposalOutcome.Applied) {
-            mayLag = wasSlow && isBehind(group.clock.wallMs());
+            long limitMs = maxRoundTripMs;
+            mayLag = roundTripMs > limitMs && isBehind(group.clock.wallMs());
+            maxRoundTripMs = mayLag ? 2 * limitMs : TOLERANCE_MS;
         }
         isPending.set(false);
-        if (wasSlow) {
+        if (roundTripMs > TOLERANCE_MS) {
             requestTimestamp();
         }
     }
