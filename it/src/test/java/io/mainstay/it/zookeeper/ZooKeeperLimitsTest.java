@@ -140,22 +140,24 @@ class ZooKeeperLimitsTest {
 
     @Test
     void aWatchEventBehindALargeListingIsDelivered() throws Exception {
-        try (ZooKeeper writer = connect(node.zooKeeperPort());
-                RawClient reader = new RawClient()) {
+        try (ZooKeeper writer = connect(node.zooKeeperPort())) {
             writer.multi(List.of(create("/wide", CreateMode.PERSISTENT)));
             for (int i = 0; i < 50; i++) {
                 writer.multi(
                         List.of(create("/wide/" + i + "x".repeat(500_000), CreateMode.EPHEMERAL)));
             }
-            reader.send(
-                    new RequestHeader(1, OpCode.getChildren),
-                    new GetChildrenRequest("/wide", true));
-            int listingBytes = reader.in.readInt();
-            assertThat(listingBytes).isGreaterThan(24_000_000);
-            writer.multi(List.of(create("/wide/event", CreateMode.EPHEMERAL)));
-            reader.in.skipNBytes(listingBytes);
-            reader.in.readInt();
-            assertThat(reader.in.readInt()).as("xid of a watch event").isEqualTo(-1);
+            // It sends no pings, so its session could expire during the writes above.
+            try (RawClient reader = new RawClient()) {
+                reader.send(
+                        new RequestHeader(1, OpCode.getChildren),
+                        new GetChildrenRequest("/wide", true));
+                int listingBytes = reader.in.readInt();
+                assertThat(listingBytes).isGreaterThan(24_000_000);
+                writer.multi(List.of(create("/wide/event", CreateMode.EPHEMERAL)));
+                reader.in.skipNBytes(listingBytes);
+                reader.in.readInt();
+                assertThat(reader.in.readInt()).as("xid of a watch event").isEqualTo(-1);
+            }
         }
     }
 
