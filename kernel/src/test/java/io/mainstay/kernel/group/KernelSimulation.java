@@ -319,6 +319,9 @@ public final class KernelSimulation {
                 all &=
                         nodeLoss.isLost(member.id)
                                 || member.group(0).largeCommands().reservedBytes() == 0;
+                all &=
+                        nodeLoss.isLost(member.id)
+                                || members.stream().noneMatch(member::lagsWithPayloads);
             }
             all &= !node(1).segments.hasCorruption();
             all &= mix.replicaMoveMs == 0 || replicaMoves.isComplete();

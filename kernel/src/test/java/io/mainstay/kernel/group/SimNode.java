@@ -214,6 +214,19 @@ public final class SimNode {
         return new CheckedMachine<>(machine, simulation.checker, this, group);
     }
 
+    /// Whether a replica with payloads has applied less than that of `other`. It may then lack some:
+    /// a snapshot comes with the payloads that were live in its sender's later state.
+    boolean lagsWithPayloads(SimNode other) {
+        for (int group = 0; group < payloadMachines.length; group++) {
+            if (payloadMachines[group] != null
+                    && hosts(group)
+                    && publishedOffsets[group] < other.publishedOffsets[group]) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void checkPayloads() {
         checkPayloads(false);
     }
