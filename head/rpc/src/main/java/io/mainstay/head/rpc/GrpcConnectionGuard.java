@@ -7,6 +7,7 @@ import io.mainstay.head.base.PendingTlsHandshake;
 import io.mainstay.head.base.UnreadOutputAccount;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.mainstay.head.tcp.AcceptThrottle;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -87,6 +88,8 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+        // gRPC exposes its listening channel only as the parent of a connection.
+        AcceptThrottle.install(context.channel().parent());
         ClientTraffic traffic =
                 protocol.open(context.channel().remoteAddress(), context.channel().localAddress());
         context.channel().closeFuture().addListener(_ -> traffic.onClosed());

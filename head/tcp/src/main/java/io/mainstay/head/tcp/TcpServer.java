@@ -160,6 +160,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 new ServerBootstrap()
                         .group(loops)
                         .channel(type)
+                        .handler(new AcceptThrottle())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)

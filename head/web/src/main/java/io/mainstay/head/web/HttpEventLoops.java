@@ -25,6 +25,7 @@ public final class HttpEventLoops {
                         options(defaultLoopCount())
                                 .setMetricsOptions(new MetricsOptions().setEnabled(true)))
                 .withMetrics(metrics)
+                .withTransport(new ThrottledTransport())
                 .build();
     }
 
@@ -34,7 +35,7 @@ public final class HttpEventLoops {
 
     /// Starts the given number of event loops.
     public static Vertx start(int loops) {
-        return Vertx.vertx(options(loops));
+        return Vertx.builder().with(options(loops)).withTransport(new ThrottledTransport()).build();
     }
 
     private static VertxOptions options(int loops) {
@@ -42,7 +43,6 @@ public final class HttpEventLoops {
                 .setEventLoopPoolSize(loops)
                 .setWorkerPoolSize(4)
                 .setInternalBlockingPoolSize(2)
-                .setPreferNativeTransport(true)
                 .setUseDaemonThread(true)
                 // Avoid a cache directory in /tmp: Vert.x serves no files from the class path here.
                 .setFileSystemOptions(

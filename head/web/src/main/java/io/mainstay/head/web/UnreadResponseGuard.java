@@ -86,9 +86,12 @@ final class UnreadResponseGuard extends ChannelDuplexHandler implements UnreadOu
         abort(pipeline.channel());
     }
 
-    /// Closes a connection without waiting for its output.
+    /// Closes a connection without waiting for its output, and at once if called on its event loop.
+    /// Any thread.
     static void abort(Channel channel) {
-        if (channel.isOpen()) {
+        if (!channel.eventLoop().inEventLoop()) {
+            channel.eventLoop().execute(() -> abort(channel));
+        } else if (channel.isOpen()) {
             channel.pipeline().firstContext().close();
         }
     }

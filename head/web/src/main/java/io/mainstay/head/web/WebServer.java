@@ -339,9 +339,7 @@ public final class WebServer implements AutoCloseable {
                     PendingTlsHandshake.begin(
                             boundPort.get(),
                             context.executor().ticker()::nanoTime,
-                            () ->
-                                    context.executor()
-                                            .execute(() -> UnreadResponseGuard.abort(channel)));
+                            () -> UnreadResponseGuard.abort(channel));
             SslHandler encryption = keys.newHandler(context.alloc());
             encryption.handshakeFuture().addListener(_ -> handshake.end());
             channel.closeFuture().addListener(_ -> handshake.end());
