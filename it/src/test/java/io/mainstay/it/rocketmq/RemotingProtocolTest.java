@@ -326,6 +326,25 @@ class RemotingProtocolTest {
     }
 
     @Test
+    void laggingMemberDoesNotRepeatTheMessagesOfACohortThatLeft() throws Exception {
+        String queue = queueFields("rolling", "rolling");
+        RemotingWireClient.idOf(wire.send("rolling", "", "consumed"));
+        RemotingWireClient.idOf(wire.send("rolling", "", "waiting"));
+        try (var old = new RemotingWireClient(node.rocketMqAddress())) {
+            assertThat(old.heartbeat("old", "rolling", "rolling").getCode()).isZero();
+            assertThat(wire.heartbeat("new", "rolling", "rolling", "rolling-added").getCode())
+                    .isZero();
+            assertThat(old.call(15, queue + "&commitOffset=1").getCode()).isZero();
+            assertThat(old.call(35, "clientID=old&consumerGroup=rolling").getCode()).isZero();
+        }
+
+        // The pull also commits the offset at which the member has waited.
+        assertThat(RemotingWireClient.messages(wire.call(11, queue + "&sysFlag=5")))
+                .extracting(StockClients::body)
+                .containsExactly("waiting");
+    }
+
+    @Test
     void groupSettingStopsConsumption() throws Exception {
         wire.send("paused", "", "a");
         try (Admin admin = Admin.create(kafka("client.id", "admin"))) {

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Sends single requests over one socket, encoded and signed by RocketMQ's own classes.
@@ -165,12 +166,17 @@ public final class RemotingWireClient implements AutoCloseable {
         return MessageDecoder.decodes(ByteBuffer.wrap(response.getBody()));
     }
 
-    public RemotingCommand heartbeat(String clientId, String group, String topic) throws Exception {
+    public RemotingCommand heartbeat(String clientId, String group, String... topics)
+            throws Exception {
+        String subscriptions =
+                Stream.of(topics)
+                        .map("{'topic':'%s','subString':'*','subVersion':1}"::formatted)
+                        .collect(Collectors.joining(","));
         return call(
                 34,
                 "",
-                "{'clientID':'%s','producerDataSet':[{'groupName':'%s'}],'consumerDataSet':[{'groupName':'%2$s','consumeType':'CONSUME_PASSIVELY','messageModel':'CLUSTERING','consumeFromWhere':'CONSUME_FROM_LAST_OFFSET','subscriptionDataSet':[{'topic':'%s','subString':'*','subVersion':1}]}]}"
-                        .formatted(clientId, group, topic));
+                "{'clientID':'%s','producerDataSet':[{'groupName':'%s'}],'consumerDataSet':[{'groupName':'%2$s','consumeType':'CONSUME_PASSIVELY','messageModel':'CLUSTERING','consumeFromWhere':'CONSUME_FROM_LAST_OFFSET','subscriptionDataSet':[%s]}]}"
+                        .formatted(clientId, group, subscriptions));
     }
 
     public static String lockBody(String clientId, String group, String topic) {

@@ -81,7 +81,8 @@ public enum RocketMqClientVersion {
                                                 .getMethod(method.getName())
                                                 .invoke(scenario);
                                     } catch (InvocationTargetException e) {
-                                        throw new AssertionError(name, e.getCause());
+                                        throw new AssertionError(
+                                                name + ": " + e.getCause(), e.getCause());
                                     }
                                 });
                 threads.execute(run);

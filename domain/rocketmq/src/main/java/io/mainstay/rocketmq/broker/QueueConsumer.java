@@ -178,6 +178,12 @@ public final class QueueConsumer {
         }
         int reader = view.readerOf(member, nameOf(topic));
         List<Integer> active = view.activeReaders(nameOf(topic));
+        if (reader != GroupOffsetStore.NO_READER
+                && !view.isMixed()
+                && broker.clients().wasMixed(key)) {
+            // The member may still lag behind the last commit of a cohort that has just left.
+            active = List.of(reader);
+        }
         return active.isEmpty() || active.contains(reader)
                 ? new Commit(
                         topic.partitionId(queue),

@@ -20,7 +20,7 @@ public interface GroupOffsetStore {
     CompletableFuture<Position> fetch(String group, long partition);
 
     /// @param partition its [id][TopicView#partitionId]
-    /// @param activeReaders includes `reader`; empty if all members subscribe alike
+    /// @param activeReaders includes `reader`, whose position then cannot move back; empty if all members subscribe alike
     /// @param coveredReaders the active readers whose messages another one would consume in their absence
     record Commit(
             long partition,

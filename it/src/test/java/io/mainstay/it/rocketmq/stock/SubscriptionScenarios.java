@@ -48,6 +48,7 @@ public final class SubscriptionScenarios extends StockClients {
             sendByKey(producer, new Message(added, ("n" + key).getBytes(UTF_8)), key);
         }
         DefaultMQPushConsumer old = push(left, consumer -> consumer.subscribe(name, "*"));
+        awaitQueues(old, name, 4);
         awaitQueues(
                 push(
                         left,
