@@ -175,7 +175,8 @@ public interface TopicStore {
     /// @param forClient whether the records go to a Kafka client. They may then be read lazily,
     ///     when their [pieces][StoredRecords#pieces] are copied, and end with a partial batch if
     ///     that read fails
-    /// @param localOnly whether evicted records are [ReadOutcome.Unavailable], without a request to the object store
+    /// @param localOnly whether evicted records are [ReadOutcome.Unavailable], without a request to the object store.
+    ///     Such a read is never forwarded
     record ReadRequest(
             TopicView topic,
             int partition,

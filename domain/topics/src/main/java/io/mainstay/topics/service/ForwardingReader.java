@@ -74,6 +74,8 @@ record ForwardingReader(
             done.accept(new ReadOutcome.NoPartition());
         } else if (group != null) {
             awaitAndRead(group, read, waitMs, done);
+        } else if (read.localOnly()) {
+            done.accept(new ReadOutcome.NotLeader());
         } else {
             leaders.callIdempotent(
                     topic.raftGroups().get(read.partition()),
