@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests a fanout to many queues, with publishers that do not wait for confirms and one channel
@@ -78,9 +77,14 @@ class ManyLaggingQueuesTest {
                     gone = queue;
                 }
             }
-            List<Future<?>> published = new ArrayList<>();
+            // Routing all messages can occupy the event loop for longer than a handshake may take.
+            List<Channel> channels = new ArrayList<>();
             for (int i = 0; i < PUBLISHERS; i++) {
-                published.add(publish(BrokerFixture.of(node)));
+                channels.add(BrokerFixture.of(node).factory().newConnection().createChannel());
+            }
+            List<Future<?>> published = new ArrayList<>();
+            for (Channel channel : channels) {
+                published.add(publish(channel));
             }
             for (Future<?> one : published) {
                 one.get(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -157,14 +161,13 @@ class ManyLaggingQueuesTest {
     }
 
     /// Starts a publisher. The future completes when all its messages are enqueued.
-    private Future<?> publish(BrokerFixture broker) {
+    private Future<?> publish(Channel channel) {
         int number = publishers.getAndIncrement();
         CompletableFuture<Void> done = new CompletableFuture<>();
         Thread.ofVirtual()
                 .start(
                         () -> {
-                            try (Connection connection = broker.factory().newConnection()) {
-                                Channel channel = connection.createChannel();
+                            try (Connection _ = channel.getConnection()) {
                                 for (int i = 1; i <= MESSAGES; i++) {
                                     byte[] body =
                                             ByteBuffer.allocate(8).putInt(number).putInt(i).array();
@@ -177,7 +180,7 @@ class ManyLaggingQueuesTest {
                                 // The response arrives only after all messages are enqueued.
                                 channel.queueDeclare();
                                 done.complete(null);
-                            } catch (IOException | TimeoutException | RuntimeException e) {
+                            } catch (IOException | RuntimeException e) {
                                 done.completeExceptionally(e);
                             }
                         });
