@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.kernel.placement.DataGroup;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import java.util.TreeMap;
 /// @param caughtUp the replicas that lagged in `reports` but caught up shortly afterwards
 /// @param impairments the impairments of the nodes that have any
 /// @param intent the intended placement of each data group, by id; empty below format level 5
+/// @param groups each raft group in use, by id, as reported by its leader, or else by its most
+///     current replica. A data group whose nodes are all down appears with the voters of its intent
 public record ClusterStatusSnapshot(
         Map<Integer, String> names,
         Map<Integer, List<RaftGroupReport>> reports,
@@ -30,7 +33,8 @@ public record ClusterStatusSnapshot(
         Map<Integer, NodeCapacity> capacities,
         Set<Replica> caughtUp,
         Map<Integer, Set<Impairment>> impairments,
-        Map<Integer, DataGroup> intent) {
+        Map<Integer, DataGroup> intent,
+        Map<Integer, RaftGroupReport> groups) {
 
     /// One node's replica of one raft group.
     record Replica(int node, int group) {}
@@ -49,7 +53,8 @@ public record ClusterStatusSnapshot(
                 capacities,
                 Set.of(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                mergeReports(reports, Map.of()));
     }
 
     public ClusterStatusSnapshot with(
@@ -62,7 +67,8 @@ public record ClusterStatusSnapshot(
                 capacities,
                 laterCaughtUp,
                 impaired,
-                intent);
+                intent,
+                groups);
     }
 
     public ClusterStatusSnapshot withIntent(Map<Integer, DataGroup> dataGroups) {
@@ -74,7 +80,8 @@ public record ClusterStatusSnapshot(
                 capacities,
                 caughtUp,
                 impairments,
-                dataGroups);
+                dataGroups,
+                mergeReports(reports, dataGroups));
     }
 
     /// Whether each data group has its own set of nodes. Otherwise three nodes host all of them.
@@ -98,9 +105,9 @@ public record ClusterStatusSnapshot(
         return new ClusterStatusSnapshot(names, groupReports, clockOffsetsMs, bytes, capacities);
     }
 
-    /// Returns each raft group in use, as reported by its leader, or else by its most current
-    /// replica. A data group whose nodes are all down appears with the voters of its intent.
-    public Map<Integer, RaftGroupReport> groups() {
+    /// Computes [#groups]. It visits every replica, and a status needs the result many times per node.
+    private static Map<Integer, RaftGroupReport> mergeReports(
+            Map<Integer, List<RaftGroupReport>> reports, Map<Integer, DataGroup> intent) {
         Map<Integer, RaftGroupReport> groups = new TreeMap<>();
         Set<Integer> fromLeader = new HashSet<>();
         reports.forEach(
@@ -114,7 +121,7 @@ public record ClusterStatusSnapshot(
                                                 && (each.leader() == node
                                                         || !fromLeader.contains(each.id())
                                                                 && each.end() > known.end());
-                        if (isBetter && knowsVoters(node, each)) {
+                        if (isBetter && knowsVoters(node, each, intent)) {
                             groups.put(each.id(), each);
                             if (each.leader() == node) {
                                 fromLeader.add(each.id());
@@ -133,12 +140,13 @@ public record ClusterStatusSnapshot(
                                         id, GroupInfo.of(id).name(), 0, -1, group.hosts(), -1, 0));
             }
         }
-        return groups;
+        return Collections.unmodifiableMap(groups);
     }
 
     /// A replica that is catching up or about to be deleted has the voters of some earlier time.
-    private boolean knowsVoters(int node, RaftGroupReport replica) {
-        if (!isPlacedPerGroup() || !replica.isDataGroup()) {
+    private static boolean knowsVoters(
+            int node, RaftGroupReport replica, Map<Integer, DataGroup> intent) {
+        if (intent.isEmpty() || !replica.isDataGroup()) {
             return true;
         }
         DataGroup group = intent.get(replica.id());
@@ -192,7 +200,6 @@ public record ClusterStatusSnapshot(
 
     /// Returns the number of entries that the node has not applied yet, summed over all groups.
     public long lag(int node) {
-        Map<Integer, RaftGroupReport> groups = groups();
         return reports.getOrDefault(node, List.of()).stream()
                 .mapToLong(
                         item -> {
