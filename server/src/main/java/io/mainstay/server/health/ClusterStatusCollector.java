@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.Platform;
 import io.mainstay.server.health.ClusterStatusSnapshot.Replica;
 
 import java.nio.ByteBuffer;
@@ -22,6 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Collects the status reports of all nodes, and serves this node's report to the others.
+///
+/// Snapshots are built and returned on a worker thread. Responses arrive on the event loop for calls
+/// between nodes, whose round trips decide whether this node counts as slow or overloaded. Work on
+/// a snapshot there would make a node that is polled for the status lose its leaderships.
+///
 /// Thread-safe.
 public final class ClusterStatusCollector {
 
@@ -38,6 +44,7 @@ public final class ClusterStatusCollector {
     private final ClusterManager cluster;
     private final RaftGroups groups;
     private final Clock clock;
+    private final Executor worker;
     private final String name;
     private final Supplier<Map<Integer, DataGroup>> intent;
 
@@ -47,7 +54,7 @@ public final class ClusterStatusCollector {
     public ClusterStatusCollector(
             ClusterManager cluster,
             RaftGroups groups,
-            Clock clock,
+            Platform platform,
             String name,
             Supplier<NodeCapacity> capacity,
             Supplier<Map<Integer, Set<Impairment>>> impairments,
@@ -56,7 +63,8 @@ public final class ClusterStatusCollector {
         this.impairments = impairments;
         this.cluster = cluster;
         this.groups = groups;
-        this.clock = clock;
+        this.clock = platform.clock();
+        this.worker = task -> platform.threads().startVirtual("cluster-status", task);
         this.name = name;
         cluster.calls()
                 .serve(
@@ -75,11 +83,12 @@ public final class ClusterStatusCollector {
                         first -> {
                             Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
                             return recheck(first, first.lagging(), caughtUp, FIRST_RECHECK_MS)
-                                    .thenApply(
+                                    .thenApplyAsync(
                                             done ->
                                                     first.with(
                                                             Set.copyOf(caughtUp),
-                                                            impairments.get()));
+                                                            impairments.get()),
+                                            worker);
                         });
     }
 
@@ -104,7 +113,7 @@ public final class ClusterStatusCollector {
             requests.add(
                     CompletableFuture.supplyAsync(() -> requestReport(node), later)
                             .thenCompose(report -> report)
-                            .thenAccept(
+                            .thenAcceptAsync(
                                     report -> {
                                         for (RaftGroupReport group : first.groups().values()) {
                                             if (ClusterStatusSnapshot.hasApplied(
@@ -112,7 +121,8 @@ public final class ClusterStatusCollector {
                                                 caughtUp.add(new Replica(node, group.id()));
                                             }
                                         }
-                                    }));
+                                    },
+                                    worker));
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> recheck(first, lagging, caughtUp, 2 * delayMs))
@@ -148,9 +158,10 @@ public final class ClusterStatusCollector {
                             .exceptionally(unreachable -> null));
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
-                .thenApply(
+                .thenApplyAsync(
                         all ->
                                 ClusterStatusSnapshot.of(names, reports, clocks)
-                                        .withIntent(intent.get()));
+                                        .withIntent(intent.get()),
+                        worker);
     }
 }

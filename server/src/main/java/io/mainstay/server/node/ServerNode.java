@@ -230,7 +230,7 @@ public final class ServerNode implements StartedNode {
                 new ClusterStatusCollector(
                         core.cluster(),
                         core.groups(),
-                        core.platform().clock(),
+                        core.platform(),
                         core.cluster().name(),
                         () ->
                                 NodeCapacity.of(
