@@ -5,6 +5,7 @@ import static io.mainstay.it.cluster.TestCluster.perNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -32,6 +33,35 @@ class FourNodesTest {
     private static CheckedQueue queue(TestCluster<?> cluster) throws Exception {
         return new CheckedQueue(
                 "orders", cluster.node(1).amqpPort(), cluster.node(3).amqpPort(), PER_SECOND);
+    }
+
+    /// Repeats the command only while the target misses the timeout of its status request, as a live
+    /// node can on a busy machine.
+    private static void moveReplicas(TestCluster<?> cluster, String from, String to) {
+        CliRunner.Result result =
+                Conditions.awaitValue(
+                        "a response of " + to,
+                        Workload.DEADLINE,
+                        () -> {
+                            CliRunner.Result attempt =
+                                    cluster.tryCli(
+                                            "move-copies %s --to %s --yes".formatted(from, to));
+                            return attempt.err().contains("target " + to + " did not respond")
+                                    ? null
+                                    : attempt;
+                        });
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+    }
+
+    /// Returns the first dry run that lists n1 and n4. It omits a node that does not respond in time.
+    private static String awaitNodeTable(TestCluster<?> cluster) {
+        return Conditions.awaitValue(
+                "responses of n1 and n4",
+                Workload.DEADLINE,
+                () -> {
+                    String table = cluster.cli("move-copies --dry-run");
+                    return table.contains("n1 ") && table.contains("n4 ") ? table : null;
+                });
     }
 
     @Test
@@ -63,15 +93,15 @@ class FourNodesTest {
                                     Map.of(
                                             "bootstrap.servers",
                                             "127.0.0.1:" + cluster.node(1).kafkaPort()))) {
-                cluster.cli("move-copies n1 --to n4 --yes");
-                assertThat(cluster.cli("move-copies --dry-run"))
+                moveReplicas(cluster, "n1", "n4");
+                assertThat(awaitNodeTable(cluster))
                         .containsPattern("n1 +no ")
                         .containsPattern("n4 +yes ");
                 assertThat(admin.describeCluster().nodes().get()).hasSize(4);
                 assertThat(TestHttp.get(cluster.node(1).httpUrl() + "/api/v1/jobs").status())
                         .isEqualTo(200);
 
-                cluster.cli("move-copies n4 --to n1 --yes");
+                moveReplicas(cluster, "n4", "n1");
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
             }
@@ -81,7 +111,7 @@ class FourNodesTest {
                 assertThat(node.terminate()).isTrue();
                 node.restart();
             }
-            assertThat(cluster.cli("move-copies --dry-run"))
+            assertThat(awaitNodeTable(cluster))
                     .containsPattern("n1 +yes ")
                     .containsPattern("n4 +no ");
         }

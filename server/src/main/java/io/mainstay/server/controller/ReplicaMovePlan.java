@@ -213,11 +213,13 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         DataReplicaPlacement placement = new DataReplicaPlacement(now);
         Set<Integer> targets = new HashSet<>(placement.targets(members, from));
         if (to != ANY_NODE) {
-            if (to == from
-                    || !now.reports().containsKey(to)
-                    || !VoterPlan.remainingNodes(members).contains(to)) {
+            if (to == from || !VoterPlan.remainingNodes(members).contains(to)) {
+                return rejected("The target must be another node that stays in the cluster.");
+            }
+            if (!now.reports().containsKey(to)) {
                 return rejected(
-                        "The target must be another node that is up and stays in the cluster.");
+                        "The target %s did not respond: it is down or overloaded. Try again when it is up."
+                                .formatted(now.name(to)));
             }
             String unsuitable = targetProblem(now, to);
             if (!unsuitable.isEmpty()) {

@@ -167,6 +167,13 @@ class PerGroupPlansTest {
     }
 
     @Test
+    void targetThatDoesNotRespondIsNamedInTheRejection() {
+        ReplicaMovePlan plan = ReplicaMovePlan.evacuation(without(6), members, 1, 6);
+        assertThat(plan.moves()).isEmpty();
+        assertThat(plan.problem()).contains(without(6).name(6) + " did not respond");
+    }
+
+    @Test
     void groupWithoutAQuorumBlocksOnlyItsOwnNodes() {
         ClusterStatusSnapshot now = without(4, 6);
         assertThat(NODES.stream().filter(now::canStop)).containsExactly(1, 2, 3);
