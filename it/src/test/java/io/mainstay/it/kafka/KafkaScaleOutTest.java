@@ -239,6 +239,20 @@ class KafkaScaleOutTest {
         return api(node, "GET", path, "");
     }
 
+    /// Retries after a 503, which is the response while a coordinator moves or loads its groups.
+    private static List<?> listGroups(EmbeddedNode node) {
+        TestHttp.Response response =
+                Conditions.awaitValue(
+                        "the group coordinators",
+                        TIMEOUT,
+                        () -> {
+                            var attempt = TestHttp.get(node.httpUrl() + "/api/v1/messaging/groups");
+                            return attempt.status() == 503 ? null : attempt;
+                        });
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        return CliJson.list(CliJson.parse(response.body()), "items");
+    }
+
     private static long sum(Object json, String list, String field) {
         return CliJson.list(json, list).stream()
                 .mapToLong(item -> ((Number) CliJson.member(item, field)).longValue())
@@ -262,7 +276,7 @@ class KafkaScaleOutTest {
             int acknowledged = pipeline.produced();
             assertThat(sum(get(node, "/topics/in"), "partitions", "end"))
                     .isGreaterThanOrEqualTo(acknowledged);
-            assertThat(CliJson.list(get(node, "/groups"), "items"))
+            assertThat(listGroups(node))
                     .extracting(group -> (Object) CliJson.member(group, "name"))
                     .containsExactly("processor", "sharers", "verifier");
             String topic = "brief-" + round;
