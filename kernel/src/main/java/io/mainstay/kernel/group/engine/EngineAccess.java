@@ -48,8 +48,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /// The only class that accesses non-public members of Kafka's raft engine. The constructor that
-/// takes a queue, a memory pool and a random source is package-private, and one upstream defect
-/// needs a workaround ([#rewindControlRecords]). An incompatible Kafka upgrade fails here.
+/// takes a queue, a memory pool and a random source is package-private, and upstream defects
+/// need workarounds, such as [#rewindControlRecords]. An incompatible Kafka upgrade fails here.
 public final class EngineAccess {
 
     /// The KRaft protocol versions that a replica supports.
@@ -247,6 +247,24 @@ public final class EngineAccess {
 
     static void rewindControlRecords(KRaftControlRecordStateMachine records, long end) {
         NEXT_OFFSET.setVolatile(records, Math.min((long) NEXT_OFFSET.getVolatile(records), end));
+    }
+
+    /// Reads the voter set from the latest snapshot again, if the log was truncated to its end.
+    ///
+    /// When it takes a snapshot, the engine mistakes a voter set right behind it for the snapshot's
+    /// own, and forgets the earlier one. The truncation would then leave it without any voters.
+    ///
+    /// @param end the new end offset of the log
+    static void restoreSnapshotVoters(KafkaRaftClient<?> client, RaftLog log, long end) {
+        restoreSnapshotVoters(controlRecords(client), log, end);
+    }
+
+    static void restoreSnapshotVoters(
+            KRaftControlRecordStateMachine records, RaftLog log, long end) {
+        if (end > 0 && log.latestSnapshotId().filter(id -> id.offset() == end).isPresent()) {
+            rewindControlRecords(records, -1);
+            records.updateState();
+        }
     }
 
     /// Advances the engine's control record reader over a range without control records. Otherwise

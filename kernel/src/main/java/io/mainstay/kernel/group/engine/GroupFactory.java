@@ -171,6 +171,7 @@ record GroupFactory(
                             @Override
                             public void onTruncated(long end) {
                                 EngineAccess.rewindControlRecords(client, end);
+                                EngineAccess.restoreSnapshotVoters(client, storage.log(), end);
                                 if (end < 0) {
                                     group.proposals.forwarder().onSnapshotInstalled();
                                 }

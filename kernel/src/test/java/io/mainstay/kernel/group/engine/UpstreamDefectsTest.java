@@ -33,6 +33,7 @@ import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.raft.generated.QuorumStateData;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.raft.internals.KafkaRaftMetrics;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,8 +85,7 @@ class UpstreamDefectsTest {
                 1);
     }
 
-    @Test
-    void votersRewrittenAfterATruncationAreNotSeen() throws IOException {
+    private GroupStorage bootstrap() throws IOException {
         journal.replay((type, group, base, last, epoch, end, payload) -> {});
         GroupWiring wiring = new GroupWiring(PeerLink.NONE);
         GroupStorage parts =
@@ -99,16 +99,47 @@ class UpstreamDefectsTest {
                         new SegmentStores(platform.disk(), _ -> {}),
                         wiring);
         parts.bootstrapIfNew(new InitialVoters(List.of(ALL.all().getFirst())));
-        JournalRaftLog log = parts.log();
-        KRaftControlRecordStateMachine records =
-                new KRaftControlRecordStateMachine(
-                        VoterSet.empty(),
-                        log,
-                        EntrySerde.INSTANCE,
-                        1 << 20,
-                        new LogContext(),
-                        new KafkaRaftMetrics(new Metrics(), "raft"),
-                        ignored -> {});
+        return parts;
+    }
+
+    private static KRaftControlRecordStateMachine controlRecords(JournalRaftLog log) {
+        return new KRaftControlRecordStateMachine(
+                VoterSet.empty(),
+                log,
+                EntrySerde.INSTANCE,
+                1 << 20,
+                new LogContext(),
+                new KafkaRaftMetrics(new Metrics(), "raft"),
+                ignored -> {});
+    }
+
+    @Test
+    void truncatedVotersRightBehindASnapshotLeaveNoVoters() throws IOException {
+        GroupStorage storage = bootstrap();
+        JournalRaftLog log = storage.log();
+        KRaftControlRecordStateMachine records = controlRecords(log);
+        append(log, voters(1, 2, 3));
+        append(log, voters(1, 2));
+        records.updateState();
+        storage.writeInitialSnapshot(new OffsetAndEpoch(1, 1), ALL);
+        // The engine's call when a snapshot is complete.
+        records.truncateOldEntries(1);
+
+        log.truncateTo(1);
+        records.truncateNewEntries(1);
+        assertThat(records.lastVoterSet().voterIds()).as("the defect").isEmpty();
+
+        EngineAccess.restoreSnapshotVoters(records, log, 1);
+        records.truncateNewEntries(1);
+        assertThat(records.lastVoterSet().voterIds())
+                .as("the workaround")
+                .containsExactlyInAnyOrder(1, 2, 3);
+    }
+
+    @Test
+    void votersRewrittenAfterATruncationAreNotSeen() throws IOException {
+        JournalRaftLog log = bootstrap().log();
+        KRaftControlRecordStateMachine records = controlRecords(log);
         append(log, voters(1, 2));
         records.updateState();
         assertThat(records.lastVoterSet().voterIds()).containsExactlyInAnyOrder(1, 2);
