@@ -5,7 +5,6 @@ import static io.mainstay.it.cluster.TestCluster.perNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
-import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -33,24 +32,6 @@ class FourNodesTest {
     private static CheckedQueue queue(TestCluster<?> cluster) throws Exception {
         return new CheckedQueue(
                 "orders", cluster.node(1).amqpPort(), cluster.node(3).amqpPort(), PER_SECOND);
-    }
-
-    /// Repeats the command only while the target misses the timeout of its status request, as a live
-    /// node can on a busy machine.
-    private static void moveReplicas(TestCluster<?> cluster, String from, String to) {
-        CliRunner.Result result =
-                Conditions.awaitValue(
-                        "a response of " + to,
-                        Workload.DEADLINE,
-                        () -> {
-                            CliRunner.Result attempt =
-                                    cluster.tryCli(
-                                            "move-copies %s --to %s --yes".formatted(from, to));
-                            return attempt.err().contains("target " + to + " did not respond")
-                                    ? null
-                                    : attempt;
-                        });
-        assertThat(result.exitCode()).as(result.toString()).isZero();
     }
 
     /// Returns the first dry run that lists n1 and n4. It omits a node that does not respond in time.
@@ -93,7 +74,7 @@ class FourNodesTest {
                                     Map.of(
                                             "bootstrap.servers",
                                             "127.0.0.1:" + cluster.node(1).kafkaPort()))) {
-                moveReplicas(cluster, "n1", "n4");
+                cluster.cliOnceTargetResponds("move-copies n1 --to n4 --yes");
                 assertThat(awaitNodeTable(cluster))
                         .containsPattern("n1 +no ")
                         .containsPattern("n4 +yes ");
@@ -101,7 +82,7 @@ class FourNodesTest {
                 assertThat(TestHttp.get(cluster.node(1).httpUrl() + "/api/v1/jobs").status())
                         .isEqualTo(200);
 
-                moveReplicas(cluster, "n4", "n1");
+                cluster.cliOnceTargetResponds("move-copies n4 --to n1 --yes");
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
             }

@@ -76,7 +76,8 @@ class MoveFaultsTest {
     }
 
     private void startMove(TestCluster<?> cluster) {
-        cluster.cli("move-replicas n%d --to n%d --yes --no-wait".formatted(source, target));
+        cluster.cliOnceTargetResponds(
+                "move-replicas n%d --to n%d --yes --no-wait".formatted(source, target));
     }
 
     /// Returns null unless a move is in the phase, and the cluster has recovered from the last kill.

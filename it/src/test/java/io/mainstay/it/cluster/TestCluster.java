@@ -141,6 +141,22 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
         return result.out();
     }
 
+    /// Like [#cli], for a move to a named node. Repeats it only while that node misses the timeout of
+    /// its status request, as a live node can on a busy machine.
+    void cliOnceTargetResponds(String arguments) {
+        CliRunner.Result result =
+                Conditions.awaitValue(
+                        "a response of the target",
+                        TIMEOUT,
+                        () -> {
+                            CliRunner.Result attempt = tryCli(arguments);
+                            return attempt.err().matches("(?s).*target \\S+ did not respond.*")
+                                    ? null
+                                    : attempt;
+                        });
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+    }
+
     /// Returns a numeric field of each node in a [status][#status], in the order of their ids.
     static List<Long> perNode(Object status, String field) {
         return CliJson.list(status, "nodes").stream().map(node -> number(node, field)).toList();

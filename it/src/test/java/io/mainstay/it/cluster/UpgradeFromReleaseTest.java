@@ -87,7 +87,7 @@ class UpgradeFromReleaseTest {
                 assertThat(perNode(cluster.awaitBalanced(), "queueVotes"))
                         .containsExactly(8L, 8L, 8L, 0L, 0L);
                 assertThat(cluster.cli("replace n2 --dry-run")).contains("replicas of all data");
-                cluster.cli("move-copies n3 --to n4 --yes");
+                cluster.cliOnceTargetResponds("move-copies n3 --to n4 --yes");
                 assertThat(perNode(cluster.awaitBalanced(), "queueVotes"))
                         .containsExactly(8L, 8L, 0L, 8L, 0L);
 
