@@ -1,8 +1,11 @@
 package io.mainstay.it.zookeeper.suite;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,9 +162,19 @@ class PublishedSuitesTest {
     @ParameterizedTest
     @MethodSource("classes")
     void aNodePassesWhatZooKeeperPasses(String name) throws IOException {
-        // Many tests assert real time, so a class that fails beside others is repeated alone.
-        if (workers == null || !workers.hasPassed(name)) {
-            PublishedSuiteRunner.run(name, false, CLUSTER_TESTS, directory);
+        // Many tests assert real time, so one that fails beside others is repeated alone.
+        for (String test : workers == null ? List.of(name) : workers.awaitFailures(name)) {
+            PublishedSuiteRunner.run(test, false, CLUSTER_TESTS, directory);
+        }
+    }
+
+    @Test
+    void wholeClassIsRepeatedUnlessOnlyMethodsHaveFailed() {
+        String methods = "The differences:\nnew: T#a()\n        cause\nnew: T#b()\n";
+        assertThat(SuiteWorkers.failedTests("p.T", methods)).containsExactly("p.T#a", "p.T#b");
+        for (String failure :
+                List.of("its worker exited", methods + "gone: T#c()", methods + "new: T#p.T")) {
+            assertThat(SuiteWorkers.failedTests("p.T", failure)).containsExactly("p.T");
         }
     }
 }

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Runs the classes of [PublishedSuitesTest] in several JVMs. The tests mostly wait, but cannot run
 /// concurrently in one JVM, because they set system properties.
@@ -22,6 +24,8 @@ final class SuiteWorkers implements AutoCloseable {
 
     private static final int WORKERS = 6;
     private static final Duration DEADLINE = Duration.ofMinutes(15);
+    private static final Pattern DIFFERENCE = Pattern.compile("^(new|gone): ");
+    private static final Pattern FAILED_METHOD = Pattern.compile("new: \\w+#(\\w+)\\(\\)");
 
     private final Path directory;
     private final List<JavaProcess> workers = new ArrayList<>();
@@ -59,8 +63,9 @@ final class SuiteWorkers implements AutoCloseable {
         }
     }
 
-    /// Waits for the result of a class. Returns false only when all workers have finished.
-    boolean hasPassed(String name) throws IOException {
+    /// Waits for the result of a class, and returns the tests to repeat. Returns any only when all
+    /// workers have finished.
+    List<String> awaitFailures(String name) throws IOException {
         Path result = directory.resolve(name + ".result");
         Conditions.await(name, DEADLINE, () -> Files.exists(result) || haveFinished());
         String failure = Files.exists(result) ? Files.readString(result) : "its worker exited";
@@ -68,7 +73,19 @@ final class SuiteWorkers implements AutoCloseable {
             System.out.printf("%s failed in a worker: %s%n", name, failure);
             Conditions.await("the end of the workers", DEADLINE, this::haveFinished);
         }
-        return failure.isEmpty();
+        return failure.isEmpty() ? List.of() : failedTests(name, failure);
+    }
+
+    /// Returns each failed method as `CLASS#METHOD`, or the class if anything else has failed.
+    static List<String> failedTests(String name, String failure) {
+        List<String> differences = failure.lines().filter(DIFFERENCE.asPredicate()).toList();
+        List<String> methods =
+                differences.stream()
+                        .map(FAILED_METHOD::matcher)
+                        .filter(Matcher::matches)
+                        .map(method -> name + "#" + method.group(1))
+                        .toList();
+        return methods.isEmpty() || methods.size() < differences.size() ? List.of(name) : methods;
     }
 
     private boolean haveFinished() {
