@@ -42,7 +42,7 @@ final class QueueFlow {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /// The broker publishes these messages itself, at least once.
+    /// The broker publishes these messages itself, and may reorder them.
     private static final Set<Route> REPUBLISHED =
             Set.of(Route.DEAD_LETTER, Route.DELAYED, Route.HALF_MESSAGE);
 
@@ -132,7 +132,8 @@ final class QueueFlow {
                     if (isDuplicate) {
                         duplicates.incrementAndGet();
                     }
-                    if (!isInOrder && !REPUBLISHED.contains(route)) {
+                    boolean mayRepeat = route == Route.HALF_MESSAGE;
+                    if (!isInOrder && !REPUBLISHED.contains(route) || isDuplicate && !mayRepeat) {
                         problems.add(
                                 "message %d arrived as number %d"
                                         .formatted(number, received.size() - 1));

@@ -43,6 +43,10 @@ final class PayloadCommands {
                         out, c.publisher().getBytes(StandardCharsets.UTF_8), c.sequence());
                 rest = encode(c.publish());
             }
+            case QueueCommand.Handoff c -> {
+                QueueCommandCodec.writeHandoffHeader(out, c.id());
+                rest = encode(c.publish());
+            }
             case QueueCommand.Held c -> {
                 QueueCommandCodec.writeHeldHeader(out, c.process(), c.transaction());
                 rest = encode(c.command());

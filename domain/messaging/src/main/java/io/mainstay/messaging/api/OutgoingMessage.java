@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
@@ -36,4 +37,9 @@ public interface OutgoingMessage {
     /// The deduplication id, if the publisher numbers its messages. A queue accepts each id only
     /// once.
     @Nullable PublishId publishId();
+
+    /// The deduplication id of a message that the broker moves. It excludes a [#publishId].
+    default @Nullable HandoffId handoffId() {
+        return null;
+    }
 }

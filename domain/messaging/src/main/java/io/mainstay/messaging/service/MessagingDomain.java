@@ -171,6 +171,7 @@ public final class MessagingDomain implements Domain {
         context.services()
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
+        messaging.setFormatLevel(() -> context.placement().placement().level());
         if (!messaging.start(
                 context.services().get(ServiceRuntime.class),
                 groups,

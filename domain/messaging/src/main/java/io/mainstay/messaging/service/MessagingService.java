@@ -2,6 +2,7 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.FileBlockStore;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -54,6 +55,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Assembles messaging on this node's raft groups and implements [Messaging]. Each group that
@@ -97,6 +99,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final QueueTicker ticker;
     private volatile @Nullable Topology topology;
     private volatile BooleanSupplier finalized = () -> true;
+    private volatile IntSupplier formatLevel = () -> FormatLevel.NEWEST;
 
     /// Loads messages that are no longer in memory from disk. A queue has one read pending at a
     /// time and a stream two, so the backlog is bounded by the number of queues.
@@ -172,7 +175,9 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         topics,
                         stats,
                         ticker,
-                        readers);
+                        readers,
+                        () -> formatLevel.getAsInt(),
+                        () -> platform.random().nextLong());
         ProposalBufferPool buffers = new ProposalBufferPool();
         UploadIdGenerator uploads = new UploadIdGenerator(platform.random().nextLong());
         RaftGroup meta = all.meta();
@@ -301,6 +306,11 @@ public final class MessagingService implements Messaging, AutoCloseable {
     }
 
     // --- API for heads ---------------------------------------------------------------------------
+
+    /// Call before [#start].
+    void setFormatLevel(IntSupplier level) {
+        formatLevel = level;
+    }
 
     void setFinalizedCheck(BooleanSupplier check) {
         finalized = check;

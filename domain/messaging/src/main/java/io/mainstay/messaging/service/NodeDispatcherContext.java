@@ -3,15 +3,14 @@ package io.mainstay.messaging.service;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
-import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
@@ -26,6 +25,8 @@ import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Connects the dispatchers of this node, which each deliver the messages of one raft group, to the
@@ -42,7 +43,9 @@ record NodeDispatcherContext(
         TopicStreamService topics,
         QueueStatsRegistry stats,
         QueueTicker ticker,
-        WorkerPool readers)
+        WorkerPool readers,
+        IntSupplier formatLevel,
+        LongSupplier random)
         implements DispatcherContext {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDispatcherContext.class);
@@ -113,14 +116,13 @@ record NodeDispatcherContext(
     }
 
     @Override
-    public void publish(
-            OutgoingMessage message,
-            List<QueueView> targets,
-            PublishListener listener,
-            QueueDispatcher dispatcher) {
-        QueueSession session = openPublishSession(dispatcher);
-        session.publish(message, targets, listener, 0);
-        session.flush();
+    public boolean supportsHandoffs() {
+        return formatLevel.getAsInt() >= QueueCommandCodec.HANDOFF_VERSION;
+    }
+
+    @Override
+    public long randomId() {
+        return random.getAsLong();
     }
 
     @Override

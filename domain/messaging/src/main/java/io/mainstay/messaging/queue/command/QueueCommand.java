@@ -1,5 +1,7 @@
 package io.mainstay.messaging.queue.command;
 
+import io.mainstay.messaging.message.HandoffId;
+
 /// A change to the contents of queues. A *sequence* identifies a message within its queue; its
 /// highest byte is the priority. See [MessageSequence].
 public sealed interface QueueCommand {
@@ -50,6 +52,20 @@ public sealed interface QueueCommand {
     /// @param publisher see [io.mainstay.messaging.message.PublishId]
     /// @param publish a [Publish] or [PublishChunked]
     record Once(String publisher, long sequence, QueueCommand publish) implements QueueCommand {}
+
+    /// Records the id under which a message is moved to other queues, until it is settled. Has no
+    /// effect if the message has an id already, or is settled.
+    ///
+    /// @param source a queue or a delayed exchange
+    /// @param key the message's sequence in a queue, or its address in a delayed exchange
+    /// @param detail the number of the [io.mainstay.messaging.message.DeadLetterReason] in a queue,
+    ///     or the due time in a delayed exchange
+    record BeginHandoff(long source, long key, long detail, HandoffId id) implements QueueCommand {}
+
+    /// Like [Once], for a message that the broker moves.
+    ///
+    /// @param publish a [Publish] or [PublishChunked]
+    record Handoff(HandoffId id, QueueCommand publish) implements QueueCommand {}
 
     /// The first command of an entry that its sender retries until it gets a result. The other
     /// commands are applied only if the entry with the previous number has been applied and this

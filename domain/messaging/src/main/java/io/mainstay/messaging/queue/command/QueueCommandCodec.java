@@ -3,10 +3,13 @@ package io.mainstay.messaging.queue.command;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.messaging.message.HandoffId;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
 import io.mainstay.messaging.queue.command.QueueCommand.Guard;
+import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -44,6 +47,8 @@ import java.nio.charset.StandardCharsets;
 /// commit   process (8) | transaction (8) | commands (4)
 /// numbered sender (8) | number (8)
 /// guard    ownsAcked (8) | for each queue: queue (8), messages (8), bytes (8)
+/// begin    source (8) | key (8) | detail (8) | publisher (8) | sequence (8)
+/// handoff  publisher (8) | sequence (8) | a publish or chunked command, including its kind
 /// ```
 public final class QueueCommandCodec {
 
@@ -76,6 +81,14 @@ public final class QueueCommandCodec {
     private static final byte COMMIT_HELD = 35;
     private static final byte NUMBERED = 36;
     private static final byte GUARD = 37;
+    private static final byte BEGIN_HANDOFF = 38;
+    private static final byte HANDOFF = 39;
+
+    /// The format version of [BeginHandoff] and [Handoff] commands.
+    public static final int HANDOFF_VERSION = FormatLevel.V0_4;
+
+    /// The size of a handoff command without the wrapped command.
+    public static final int HANDOFF_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
     /// The size of a chunk command without the chunk.
     public static final int CHUNK_HEADER_BYTES = 1 + 2 * Long.BYTES;
@@ -118,7 +131,9 @@ public final class QueueCommandCodec {
             case Numbered(long sender, long number) -> encodeLongs(NUMBERED, sender, number);
             case Guard(boolean ownsAcked, long[] space) ->
                     encodeLongs(GUARD, ownsAcked ? 1 : 0, space);
-            case Publish _, Chunk _, PublishChunked _, Once _ ->
+            case BeginHandoff(long source, long key, long detail, HandoffId id) ->
+                    encodeLongs(BEGIN_HANDOFF, source, key, detail, id.publisher(), id.sequence());
+            case Publish _, Chunk _, PublishChunked _, Once _, Handoff _ ->
                     throw new IllegalArgumentException(
                             "A publish command must be encoded together with its message");
         };
@@ -126,6 +141,9 @@ public final class QueueCommandCodec {
 
     /// Returns the format version to write the command with.
     public static int version(QueueCommand command) {
+        if (command instanceof BeginHandoff || command instanceof Handoff) {
+            return HANDOFF_VERSION;
+        }
         if (command instanceof Guard) {
             return FormatLevel.V0_3;
         }
@@ -173,9 +191,10 @@ public final class QueueCommandCodec {
                     case CommitHeld commit -> 2;
                     case Numbered numbered -> 1;
                     case Guard guard -> guard.space().length;
+                    case BeginHandoff _ -> 4;
                     case Held held ->
                             throw new IllegalArgumentException("Nested held command: " + held);
-                    case Once once ->
+                    case Once _, Handoff _ ->
                             throw new IllegalArgumentException(
                                     "Cannot compute the size of an idempotent publish command");
                 };
@@ -192,6 +211,11 @@ public final class QueueCommandCodec {
     /// Writes a once command up to the wrapped publish command.
     public static void writeOnceHeader(ByteBuffer into, byte[] publisher, long sequence) {
         into.put(ONCE).putLong(sequence).put((byte) publisher.length).put(publisher);
+    }
+
+    /// Writes a handoff command up to the wrapped publish command.
+    public static void writeHandoffHeader(ByteBuffer into, HandoffId id) {
+        into.put(HANDOFF).putLong(id.publisher()).putLong(id.sequence());
     }
 
     /// Returns the size of a publish command without the message.
@@ -242,7 +266,7 @@ public final class QueueCommandCodec {
 
     /// @param address the address of the command's first byte
     public static QueueCommand decode(int version, ByteBuffer command, long address) {
-        Check.that(version <= FormatLevel.V0_3, "Unsupported queue command version %d", version);
+        Check.that(version <= HANDOFF_VERSION, "Unsupported queue command version %d", version);
         return decode(command.duplicate(), address - command.position());
     }
 
@@ -278,8 +302,15 @@ public final class QueueCommandCodec {
             case NUMBERED -> new Numbered(in.getLong(), in.getLong());
             case GUARD -> new Guard(in.getLong() != 0, readRemainingLongs(in));
             case COMMIT_HELD -> new CommitHeld(in.getLong(), in.getLong(), in.getInt());
+            case BEGIN_HANDOFF ->
+                    new BeginHandoff(in.getLong(), in.getLong(), in.getLong(), readHandoffId(in));
+            case HANDOFF -> new Handoff(readHandoffId(in), decode(in, addressOfBuffer));
             default -> throw new IllegalArgumentException("Unknown queue command kind " + kind);
         };
+    }
+
+    private static HandoffId readHandoffId(ByteBuffer in) {
+        return new HandoffId(in.getLong(), in.getLong());
     }
 
     private static Publish decodePublish(ByteBuffer in, long addressOfBuffer) {

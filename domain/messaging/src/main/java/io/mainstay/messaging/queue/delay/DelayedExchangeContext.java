@@ -1,13 +1,16 @@
 package io.mainstay.messaging.queue.delay;
 
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.ingress.HandoffSource;
+import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /// The services that delayed exchanges need from the leader of their raft group.
@@ -20,9 +23,13 @@ public interface DelayedExchangeContext {
 
     MessageLoader messageLoader();
 
-    /// Opens a session for publishing to queues of any raft group. Its callbacks run in dispatcher
-    /// iterations. It need not be closed.
-    QueueSession openPublishSession();
+    /// Publishes a due message to queues of any raft group. Each stores it once, also if the call is
+    /// repeated. The listener runs in a dispatcher iteration.
+    void handOff(
+            HandoffSource source,
+            RepublishedMessage message,
+            List<QueueView> targets,
+            PublishListener listener);
 
     /// Proposes a command. `done` runs on any thread.
     void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done);

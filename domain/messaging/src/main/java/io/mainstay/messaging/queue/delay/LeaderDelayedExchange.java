@@ -2,7 +2,6 @@ package io.mainstay.messaging.queue.delay;
 
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.ExchangeView;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
@@ -18,6 +17,7 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
 import io.mainstay.messaging.queue.state.DelayedMessage;
@@ -39,8 +39,8 @@ import java.util.Set;
 
 /// A delayed exchange on its leader. Routes due messages with the bindings that exist at that time.
 ///
-/// A message is settled only after all target queues have stored it, so a crash in between
-/// duplicates it instead of losing it. Apply thread only.
+/// A message is settled only after all target queues have stored it. After a crash in between,
+/// the next leader repeats the handoff, which the targets deduplicate. Apply thread only.
 final class LeaderDelayedExchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDelayedExchange.class);
@@ -59,7 +59,6 @@ final class LeaderDelayedExchange {
 
     private final DelayedExchangeContext context;
     private final DelayedExchangeManager manager;
-    private final QueueSession session;
     private final QueueView view;
     private final FullQueueBacklog backlog;
     private @Nullable DelayedExchangeState state;
@@ -91,7 +90,6 @@ final class LeaderDelayedExchange {
             DelayedExchangeContext context, DelayedExchangeManager manager, QueueView view) {
         this.context = context;
         this.manager = manager;
-        this.session = context.openPublishSession();
         this.view = view;
         this.backlog = new FullQueueBacklog(context, () -> manager.markDirty(this));
     }
@@ -258,7 +256,6 @@ final class LeaderDelayedExchange {
                 route(item.message, new StoredMessage(item.bytes));
             }
         }
-        session.flush();
     }
 
     private void route(DelayedMessage message, StoredMessage stored) {
@@ -271,7 +268,8 @@ final class LeaderDelayedExchange {
             return;
         }
 
-        session.publish(
+        context.handOff(
+                new HandoffSource(view, message.address(), message.dueMs()),
                 new RepublishedMessage(
                         stored.exchange(),
                         stored.routingKey(),
@@ -280,10 +278,10 @@ final class LeaderDelayedExchange {
                         ttlMs(after),
                         Math.max(0, after.priority()),
                         after.persistent(),
-                        0),
+                        0,
+                        null),
                 List.copyOf(targets),
-                (sequence, outcome) -> onPublished(message, targets, outcome),
-                0);
+                (sequence, outcome) -> onPublished(message, targets, outcome));
     }
 
     private Set<QueueView> targets(StoredMessage message, MessageProperties properties) {

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
@@ -58,5 +59,10 @@ record DelayedOutgoingMessage(OutgoingMessage message) implements OutgoingMessag
     @Override
     public @Nullable PublishId publishId() {
         return message.publishId();
+    }
+
+    @Override
+    public @Nullable HandoffId handoffId() {
+        return message.handoffId();
     }
 }

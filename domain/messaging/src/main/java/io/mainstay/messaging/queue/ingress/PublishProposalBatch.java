@@ -6,7 +6,6 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
-import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.PublishReply;
 
 import org.jspecify.annotations.Nullable;
@@ -49,14 +48,14 @@ final class PublishProposalBatch implements Proposal.Completion {
 
     /// Adds a command of `bytes` bytes, which must fit in the [#proposal]. The caller must write it
     /// to the returned buffer at once.
-    ByteBuffer begin(int bytes) {
+    ByteBuffer begin(int version, int bytes) {
         if (!proposal.hasCapacity(bytes)) {
             ByteBuffer larger = buffers.acquire(Proposal.MAX_BYTES);
             proposal.moveTo(larger);
             buffers.release(buffer);
             buffer = larger;
         }
-        return proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        return proposal.addInPlace(MachineId.QUEUES, version, bytes);
     }
 
     /// Registers a message that was written to the proposal. A message that needs only in-memory

@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -99,7 +100,7 @@ public final class QueueIngress {
     /// Returns the size of a message in a proposal. A message larger than [Proposal#MAX_BYTES] must
     /// be chunked.
     public static int commandBytes(OutgoingMessage message, int targets) {
-        return QueueCommandCodec.onceHeaderBytes(publisher(message))
+        return idHeaderBytes(publisher(message), message)
                 + QueueCommandCodec.publishHeaderBytes(targets)
                 + StoredMessage.bytes(
                         utf8(message.exchange()),
@@ -126,7 +127,7 @@ public final class QueueIngress {
         ByteBuffer properties = message.properties();
         byte[] publisher = publisher(message);
         int bytes =
-                QueueCommandCodec.onceHeaderBytes(publisher)
+                idHeaderBytes(publisher, message)
                         + QueueCommandCodec.publishHeaderBytes(count)
                         + StoredMessage.bytes(
                                 exchange, routingKey, properties.remaining(), message.bodyBytes());
@@ -136,8 +137,8 @@ public final class QueueIngress {
         }
         synchronized (lock) {
             PublishProposalBatch batch = batchWithSpace(bytes);
-            ByteBuffer target = batch.begin(bytes);
-            writeOnceHeader(target, publisher, message);
+            ByteBuffer target = batch.begin(version(message), bytes);
+            writeIdHeader(target, publisher, message);
             QueueCommandCodec.writePublishHeader(
                     target, message.ttlMs(), message.bodyBytes(), targets, count);
             StoredMessage.writePrefix(target, exchange, routingKey, properties);
@@ -177,7 +178,10 @@ public final class QueueIngress {
                 int chunkBytes = Math.min(CHUNK_BYTES, body.remaining());
                 PublishProposalBatch batch =
                         batchWithSpace(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
-                ByteBuffer target = batch.begin(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
+                ByteBuffer target =
+                        batch.begin(
+                                QueueCommandCodec.VERSION,
+                                QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
                 QueueCommandCodec.writeChunkHeader(target, process, upload);
                 target.put(body.slice(body.position(), chunkBytes));
                 body.position(body.position() + chunkBytes);
@@ -187,12 +191,12 @@ public final class QueueIngress {
             }
             byte[] publisher = publisher(message);
             int bytes =
-                    QueueCommandCodec.onceHeaderBytes(publisher)
+                    idHeaderBytes(publisher, message)
                             + QueueCommandCodec.chunkedHeaderBytes(count)
                             + StoredMessage.bytes(exchange, routingKey, properties.remaining(), 0);
             PublishProposalBatch batch = batchWithSpace(bytes);
-            ByteBuffer target = batch.begin(bytes);
-            writeOnceHeader(target, publisher, message);
+            ByteBuffer target = batch.begin(version(message), bytes);
+            writeIdHeader(target, publisher, message);
             QueueCommandCodec.writeChunkedHeader(
                     target,
                     process,
@@ -359,12 +363,12 @@ public final class QueueIngress {
         }
 
         private void write(Proposal proposal) {
-            write(proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, commandBytes()));
+            write(proposal.addInPlace(MachineId.QUEUES, version(message), commandBytes()));
         }
 
         /// Writes the publish command, whose size is [#commandBytes].
         public void write(ByteBuffer target) {
-            writeOnceHeader(target, publisher(message), message);
+            writeIdHeader(target, publisher(message), message);
             QueueCommandCodec.writePublishHeader(
                     target, message.ttlMs(), message.bodyBytes(), targets, targets.length / 2);
             writeMessageHeader(target);
@@ -373,7 +377,7 @@ public final class QueueIngress {
 
         /// Returns the size of the publish command if the body is sent as chunks.
         public int chunkedBytes() {
-            return QueueCommandCodec.onceHeaderBytes(publisher(message))
+            return idHeaderBytes(publisher(message), message)
                     + QueueCommandCodec.chunkedHeaderBytes(targets.length / 2)
                     + StoredMessage.bytes(
                             utf8(message.exchange()),
@@ -384,7 +388,7 @@ public final class QueueIngress {
 
         /// Writes the chunked publish command, whose size is [#chunkedBytes].
         public void writeChunked(ByteBuffer target, long process, long upload, int chunks) {
-            writeOnceHeader(target, publisher(message), message);
+            writeIdHeader(target, publisher(message), message);
             QueueCommandCodec.writeChunkedHeader(
                     target,
                     process,
@@ -411,10 +415,25 @@ public final class QueueIngress {
         return id == null ? null : utf8(id.publisher());
     }
 
-    private static void writeOnceHeader(
+    private static int version(OutgoingMessage message) {
+        return message.handoffId() == null
+                ? QueueCommandCodec.VERSION
+                : QueueCommandCodec.HANDOFF_VERSION;
+    }
+
+    private static int idHeaderBytes(byte @Nullable [] publisher, OutgoingMessage message) {
+        return message.handoffId() == null
+                ? QueueCommandCodec.onceHeaderBytes(publisher)
+                : QueueCommandCodec.HANDOFF_HEADER_BYTES;
+    }
+
+    /// Writes the command that wraps the publish command, if the message has a deduplication id.
+    private static void writeIdHeader(
             ByteBuffer target, byte @Nullable [] publisher, OutgoingMessage message) {
         PublishId id = message.publishId();
-        if (id != null && publisher != null) {
+        if (message.handoffId() instanceof HandoffId handoff) {
+            QueueCommandCodec.writeHandoffHeader(target, handoff);
+        } else if (id != null && publisher != null) {
             QueueCommandCodec.writeOnceHeader(target, publisher, id.sequence());
         }
     }

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,14 @@ public record RepublishedMessage(
         long ttlMs,
         int priority,
         boolean persistent,
-        long delayMs)
+        long delayMs,
+        @Nullable HandoffId handoffId)
         implements OutgoingMessage {
+
+    public RepublishedMessage withHandoffId(@Nullable HandoffId id) {
+        return new RepublishedMessage(
+                exchange, routingKey, properties, body, ttlMs, priority, persistent, delayMs, id);
+    }
 
     /// Returns `null`: the broker sends this message, not its original publisher.
     @Override

@@ -17,6 +17,7 @@ import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
+import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.RejectedMessage;
@@ -34,8 +35,8 @@ import java.util.List;
 import java.util.Set;
 
 /// Publishes a queue's dead letters to its dead letter exchange. A message is settled in its queue
-/// only after the dead letter is durable, so a crash in between duplicates the dead letter instead
-/// of losing it. Apply thread only.
+/// only after the dead letter is durable. After a crash in between, the next leader repeats the
+/// handoff, which the targets deduplicate; see [HandoffPublisher]. Apply thread only.
 final class DeadLetterPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
@@ -226,34 +227,42 @@ final class DeadLetterPublisher {
             onDeadLettered(item);
             return;
         }
-        dispatcher.publish(
-                deadLetter,
-                List.copyOf(targets),
-                (sequence, outcome) -> {
-                    if (outcome == PublishOutcome.FAILED) {
-                        if (span != null) {
-                            span.fail(
-                                    "UNCONFIRMED",
-                                    "The dead letter was not confirmed and will be retried");
-                        }
-                        countInFlight(item, -1);
-                        dispatcher.retryLater(
-                                () -> {
-                                    waiting.addFirst(item);
-                                    drain();
-                                },
-                                queue);
-                    } else {
-                        // If the target queue is full, the message is dropped, as in RabbitMQ.
-                        endSpan(
-                                span,
-                                outcome == PublishOutcome.CONFIRMED
-                                        ? Outcome.DEAD_LETTERED
-                                        : Outcome.DROPPED);
-                        onDeadLettered(item);
-                        drain();
-                    }
-                });
+        HandoffSource source =
+                item.rejected == null
+                        ? new HandoffSource(queue.view, item.sequence, item.reason.number())
+                        : null;
+        dispatcher
+                .handoffs()
+                .publish(
+                        source,
+                        deadLetter,
+                        List.copyOf(targets),
+                        (sequence, outcome) -> {
+                            if (outcome == PublishOutcome.FAILED) {
+                                if (span != null) {
+                                    span.fail(
+                                            "UNCONFIRMED",
+                                            "The dead letter was not confirmed and will be retried");
+                                }
+                                countInFlight(item, -1);
+                                dispatcher.retryLater(
+                                        () -> {
+                                            waiting.addFirst(item);
+                                            drain();
+                                        },
+                                        queue);
+                            } else {
+                                // If the target queue is full, the message is dropped, as in
+                                // RabbitMQ.
+                                endSpan(
+                                        span,
+                                        outcome == PublishOutcome.CONFIRMED
+                                                ? Outcome.DEAD_LETTERED
+                                                : Outcome.DROPPED);
+                                onDeadLettered(item);
+                                drain();
+                            }
+                        });
     }
 
     private static void endSpan(@Nullable MessageSpan span, Outcome outcome) {
@@ -315,7 +324,8 @@ final class DeadLetterPublisher {
                 -1,
                 Math.max(0, after.priority()),
                 after.persistent(),
-                DelayHeader.delayMs(deathHeaders));
+                DelayHeader.delayMs(deathHeaders),
+                null);
     }
 
     private void route(

@@ -1,14 +1,17 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
+import io.mainstay.messaging.queue.ingress.HandoffSource;
+import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Gives delayed exchanges the services of their raft group's [QueueDispatcher], which delivers the
@@ -47,8 +50,12 @@ record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext cont
     }
 
     @Override
-    public QueueSession openPublishSession() {
-        return context.openPublishSession(dispatcher);
+    public void handOff(
+            HandoffSource source,
+            RepublishedMessage message,
+            List<QueueView> targets,
+            PublishListener listener) {
+        dispatcher.handoffs().publish(source, message, targets, listener);
     }
 
     @Override

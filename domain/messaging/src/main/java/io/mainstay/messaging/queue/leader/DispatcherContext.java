@@ -3,9 +3,7 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.MessageSpanFactory;
-import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
@@ -51,13 +49,11 @@ public interface DispatcherContext {
             Durability durability,
             Consumer<ProposalOutcome> done);
 
-    /// Publishes to queues of any group. The listener runs on the apply thread, in an iteration of
-    /// `dispatcher`.
-    void publish(
-            OutgoingMessage message,
-            List<QueueView> targets,
-            PublishListener listener,
-            QueueDispatcher dispatcher);
+    /// Returns whether the cluster's format level allows [QueueCommand.BeginHandoff].
+    boolean supportsHandoffs();
+
+    /// Returns a number that no node has used before.
+    long randomId();
 
     /// See [QueueIngress#awaitPendingPublishes].
     boolean awaitPendingPublishes(int group, Runnable callback);

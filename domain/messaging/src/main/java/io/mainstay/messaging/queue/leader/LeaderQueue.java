@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.NumberedEnum;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
@@ -10,12 +11,14 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,7 +105,22 @@ final class LeaderQueue extends AbstractLeaderQueue {
         super.onTakenOver(current);
         if (ready != null) {
             ready.onTakenOver();
+            resumeDeadLetters(ready);
         }
+    }
+
+    /// Completes the handoffs of earlier leaders. Their messages may be in the targets already, so
+    /// no consumer may get them.
+    private void resumeDeadLetters(ReadyMessages messages) {
+        List<BeginHandoff> pending = dispatcher.handoffs().pendingOf(view.id());
+        pending.forEach(handoff -> messages.take(handoff.key()));
+        pending.stream()
+                .sorted(Comparator.comparingLong(handoff -> handoff.id().sequence()))
+                .forEach(
+                        handoff ->
+                                discard(
+                                        handoff.key(),
+                                        NumberedEnum.of(DeadLetterReason.class, handoff.detail())));
     }
 
     @Override
@@ -489,7 +507,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     /// Settles a message whose dead letter is stored.
     void onDeadLettered(long sequence) {
         settlements.add(sequence);
-        // A crash before the settlement is logged would duplicate the dead letter.
+        // A crash before the settlement is logged repeats the handoff.
         dispatcher.flushSettlements();
     }
 

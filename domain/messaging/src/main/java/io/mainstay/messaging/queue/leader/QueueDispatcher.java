@@ -3,8 +3,6 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.messaging.api.OutgoingMessage;
-import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -56,6 +54,7 @@ public final class QueueDispatcher {
     private final DelayedExchangeManager delayedExchanges;
     private final StreamReplicaManager streamReplicas;
     private final QueueHousekeeper housekeeper;
+    private final HandoffPublisher handoffs;
     private final RepublishPause republishPause;
     private final DispatcherInbox inbox = new DispatcherInbox();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -83,6 +82,7 @@ public final class QueueDispatcher {
         this.machine = machine;
         this.context = context;
         this.messageLoader = new MessageLoader(group, machine, context::executeRead);
+        this.handoffs = new HandoffPublisher(this, machine.handoffs());
         this.delayedExchanges =
                 new DelayedExchangeManager(machine, new DelayedExchangeAdapter(this, context));
         this.republishPause = new RepublishPause(this, group, delayedExchanges);
@@ -124,8 +124,8 @@ public final class QueueDispatcher {
         return machine.memory();
     }
 
-    void publish(OutgoingMessage message, List<QueueView> targets, PublishListener listener) {
-        context.publish(message, targets, listener, this);
+    HandoffPublisher handoffs() {
+        return handoffs;
     }
 
     /// Waits for earlier publishes that are not in the log yet.
@@ -408,6 +408,7 @@ public final class QueueDispatcher {
         recovering = false;
         queues.shutDownAll();
         republishPause.end();
+        handoffs.onLeadershipLost();
         dirty.clear();
         logWriter.onLeadershipLost();
         timers.cancelLeaderTimers();
@@ -449,6 +450,7 @@ public final class QueueDispatcher {
             }
             timers.requestIterationAt(delayedExchanges.routeDue(nowMs()));
             if (isLeader()) {
+                runSafely(handoffs::flush);
                 housekeeper.scheduleExpiry();
                 logWriter.proposeIfDue();
             }
@@ -472,10 +474,11 @@ public final class QueueDispatcher {
         if (more[0]) {
             dirty.add(queue);
         }
-        if (!queue.settlements.isEmpty()) {
-            logWriter.onSettled(queue);
-        }
+        // A queue of an earlier leadership must not settle the messages of its successor.
         if (isActive(queue)) {
+            if (!queue.settlements.isEmpty()) {
+                logWriter.onSettled(queue);
+            }
             context.reportStats(queue.view, queue.stats());
         }
         return more[0];

@@ -69,6 +69,10 @@ public final class DelayedExchangeState {
         largeMessages += message.isChunked() ? sign : 0;
     }
 
+    boolean contains(long dueMs, long address) {
+        return timers.find(dueMs, address) != null;
+    }
+
     /// Removes a message. Returns false if it is not present.
     boolean settle(long dueMs, long address) {
         Timer found = timers.remove(dueMs, address);

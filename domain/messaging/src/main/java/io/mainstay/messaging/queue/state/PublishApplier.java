@@ -1,6 +1,8 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
@@ -19,14 +21,20 @@ final class PublishApplier {
     private final Map<Long, DelayedExchangeState> delayedExchanges;
     private final ChunkedBodyIndex chunkedBodies;
     private final PublishDeduplicator publishDeduplicator;
+    private final HandoffState handoffs;
     private final QueueChangeTracker changes;
+
+    /// The id of an idempotent publish, and the windows that deduplicate it.
+    record MessageId(PublishDeduplicator windows, String publisher, long sequence) {}
 
     PublishApplier(
             Map<Long, QueueState> queues,
             Map<Long, DelayedExchangeState> delayedExchanges,
             ChunkedBodyIndex chunkedBodies,
             PublishDeduplicator publishDeduplicator,
+            HandoffState handoffs,
             QueueChangeTracker changes) {
+        this.handoffs = handoffs;
         this.queues = queues;
         this.delayedExchanges = delayedExchanges;
         this.chunkedBodies = chunkedBodies;
@@ -34,23 +42,39 @@ final class PublishApplier {
         this.changes = changes;
     }
 
-    Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable Once once) {
+    Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable MessageId once) {
         return publish(timeMs, publish, once, NO_CHUNKS) >= 0
                 ? QueueMachine.STORED
                 : QueueMachine.REJECTED;
     }
 
     Applied<PublishReply> publishOnce(long timeMs, Once once) {
-        return switch (once.publish()) {
+        return publishOnce(
+                timeMs,
+                once.publish(),
+                new MessageId(publishDeduplicator, once.publisher(), once.sequence()));
+    }
+
+    Applied<PublishReply> publishOnce(long timeMs, Handoff handoff) {
+        String publisher = Long.toHexString(handoff.id().publisher());
+        return publishOnce(
+                timeMs,
+                handoff.publish(),
+                new MessageId(handoffs.received, publisher, handoff.id().sequence()));
+    }
+
+    private Applied<PublishReply> publishOnce(long timeMs, QueueCommand command, MessageId once) {
+        return switch (command) {
             case Publish publish -> publish(timeMs, publish, once);
             case PublishChunked publish -> publishChunked(timeMs, publish, once);
             default ->
                     throw new IllegalArgumentException(
-                            "A Once command must wrap a publish command: " + once.publish());
+                            "A deduplication id must wrap a publish command: " + command);
         };
     }
 
-    Applied<PublishReply> publishChunked(long timeMs, PublishChunked publish, @Nullable Once once) {
+    Applied<PublishReply> publishChunked(
+            long timeMs, PublishChunked publish, @Nullable MessageId once) {
         long[] chunks = chunkedBodies.complete(publish.part(), publish.upload(), publish.chunks());
         if (chunks == null) {
             return QueueMachine.REJECTED;
@@ -77,7 +101,7 @@ final class PublishApplier {
     /// it.
     ///
     /// @param once the publisher and sequence of an idempotent publish, otherwise `null`
-    private int publish(long timeMs, Publish publish, @Nullable Once once, long[] chunks) {
+    private int publish(long timeMs, Publish publish, @Nullable MessageId once, long[] chunks) {
         boolean allStored = true;
         int stored = 0;
         long[] targets = publish.targets();
@@ -87,9 +111,10 @@ final class PublishApplier {
                         publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
         for (int i = 0; i < targets.length; i += 2) {
             QueueState queue = queues.get(targets[i]);
-            if (once != null
-                    && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
-                countDuplicate(targets[i]);
+            if (once != null && once.windows().has(targets[i], once.publisher(), once.sequence())) {
+                if (once.windows() == publishDeduplicator) {
+                    countDuplicate(targets[i]);
+                }
                 continue;
             }
             if (queue == null) {
@@ -121,9 +146,9 @@ final class PublishApplier {
     }
 
     /// Records that the queue has the message, so that a retry is detected as a duplicate.
-    private void recordSequence(long queue, @Nullable Once once, long timeMs) {
+    private void recordSequence(long queue, @Nullable MessageId once, long timeMs) {
         if (once != null) {
-            publishDeduplicator.add(queue, once.publisher(), once.sequence(), timeMs);
+            once.windows().add(queue, once.publisher(), once.sequence(), timeMs);
         }
     }
 
@@ -141,7 +166,7 @@ final class PublishApplier {
     }
 
     /// Returns 1 if a delayed exchange with this id stored the message, otherwise 0.
-    private int addDelayed(long id, Publish publish, @Nullable Once once, long timeMs) {
+    private int addDelayed(long id, Publish publish, @Nullable MessageId once, long timeMs) {
         DelayedExchangeState delayed = delayedExchanges.get(id);
         if (delayed == null) {
             return 0;

@@ -97,6 +97,10 @@ final class PublishDeduplicator {
         }
     }
 
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
     void clear() {
         all.clear();
         byQueue.clear();

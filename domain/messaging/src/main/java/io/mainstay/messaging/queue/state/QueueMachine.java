@@ -10,9 +10,11 @@ import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
+import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -69,9 +71,15 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final HeldCommands held = new HeldCommands();
     private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
     private final ProposalDeduplicator proposalDeduplicator = new ProposalDeduplicator();
+    private final HandoffState handoffs = new HandoffState();
     private final PublishApplier publishes =
             new PublishApplier(
-                    queues, delayedExchanges, chunkedBodies, publishDeduplicator, changes);
+                    queues,
+                    delayedExchanges,
+                    chunkedBodies,
+                    publishDeduplicator,
+                    handoffs,
+                    changes);
     private final BlockStore store;
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
@@ -141,6 +149,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return delayedExchanges.values();
     }
 
+    /// Apply thread only.
+    public HandoffState handoffs() {
+        return handoffs;
+    }
+
     /// Returns the time from which any command expires an abandoned upload or transaction;
     /// [Long#MAX_VALUE] if there is none. The state machine's time advances only with commands.
     /// Apply thread only.
@@ -170,7 +183,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 || command instanceof Publish
                 || command instanceof PublishChunked
                 || command instanceof Chunk
-                || command instanceof Once;
+                || command instanceof Once
+                || command instanceof Handoff;
     }
 
     @Override
@@ -261,6 +275,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             }
             case PublishChunked publish -> publishes.publishChunked(timeMs, publish, null);
             case Once once -> publishes.publishOnce(timeMs, once);
+            case Handoff handoff -> publishes.publishOnce(timeMs, handoff);
+            case BeginHandoff begin -> beginHandoff(begin);
             case Settle(long queue, long[] ranges) -> settle(queue, ranges);
             case Return(long queue, long[] sequences) -> countReturns(queue, sequences);
             case Reserve(long queue, long upTo) -> reserve(queue, upTo);
@@ -285,6 +301,16 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         };
     }
 
+    private Applied<PublishReply> beginHandoff(BeginHandoff begin) {
+        QueueState queue = queues.get(begin.source());
+        DelayedExchangeState delayed = delayedExchanges.get(begin.source());
+        if (queue != null && queue.contains(begin.key())
+                || delayed != null && delayed.contains(begin.detail(), begin.key())) {
+            handoffs.begin(begin);
+        }
+        return STORED;
+    }
+
     private Applied<PublishReply> openDelayed(long id) {
         DelayedExchangeState delayed =
                 delayedExchanges.computeIfAbsent(
@@ -301,6 +327,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         if (delayed != null) {
             for (int i = 0; i < keys.length; i += 2) {
                 delayed.settle(keys[i], keys[i + 1]);
+                handoffs.onSettled(id, keys[i + 1], keys[i + 1]);
             }
             changes.onExchangeChanged(id, delayed);
         }
@@ -338,6 +365,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         if (queue != null) {
             for (int i = 0; i < ranges.length; i += 2) {
                 queue.settle(ranges[i], ranges[i + 1]);
+                handoffs.onSettled(id, ranges[i], ranges[i + 1]);
             }
             changes.onQueueChanged(id, queue);
         }
@@ -404,6 +432,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             changes.onExchangeDeleted(id);
         }
         publishDeduplicator.removeQueue(id);
+        handoffs.removeQueue(id);
         return STORED;
     }
 
@@ -438,6 +467,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 publishDeduplicator,
                 held,
                 proposalDeduplicator,
+                handoffs,
                 sink,
                 true);
     }
@@ -462,6 +492,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         publishDeduplicator.clear();
         held.clear();
         proposalDeduplicator.clear();
+        handoffs.clear();
         QueueSnapshot.read(
                 version,
                 section,
@@ -471,6 +502,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 publishDeduplicator,
                 held,
                 proposalDeduplicator,
+                handoffs,
                 delayedShape,
                 this::blockStoreOf,
                 memory);
@@ -489,6 +521,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
+    public int writtenVersion() {
+        return QueueSnapshot.writtenVersion(handoffs);
+    }
+
+    @Override
     public long digest() {
         return QueueSnapshot.digest(
                 queues,
@@ -496,7 +533,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 delayedExchanges,
                 publishDeduplicator,
                 held,
-                proposalDeduplicator);
+                proposalDeduplicator,
+                handoffs);
     }
 
     /// Any thread.

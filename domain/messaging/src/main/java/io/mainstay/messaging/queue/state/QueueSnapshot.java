@@ -24,7 +24,8 @@ import java.util.zip.CRC32C;
 ///                           (address, bytes and bodyBytes, timeMs, expiresMs)
 /// ```
 /// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
-/// [HeldCommands] and [ProposalDeduplicator]. Version 4 lacks the last one. In version 3, all
+/// [HeldCommands], [ProposalDeduplicator] (since version 5) and [HandoffState] (version 6, which is
+/// written only if that section is not empty). In version 3, all
 /// blocks but the last have 1,024 entries, and their numbers are not written.
 ///
 /// All numbers are longs, and a list is prefixed with its length. Entries of settled messages above
@@ -32,7 +33,11 @@ import java.util.zip.CRC32C;
 /// referenced by its handle.
 final class QueueSnapshot {
 
-    static final int VERSION = 5;
+    static final int VERSION = 6;
+
+    /// The version without [HandoffState].
+    private static final int NO_HANDOFFS_VERSION = 5;
+
     private static final int BUFFER_BYTES = 64 << 10;
 
     /// The first version in which blocks can have fewer entries.
@@ -43,6 +48,10 @@ final class QueueSnapshot {
 
     private QueueSnapshot() {}
 
+    static int writtenVersion(HandoffState handoffs) {
+        return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : VERSION;
+    }
+
     /// @param byHandle whether stored blocks are referenced by handle instead of written in full
     static void write(
             TreeMap<Long, QueueState> queues,
@@ -51,6 +60,7 @@ final class QueueSnapshot {
             PublishDeduplicator publishDeduplicator,
             HeldCommands held,
             ProposalDeduplicator proposalDeduplicator,
+            HandoffState handoffs,
             SnapshotSink sink,
             boolean byHandle) {
         Writer out = new Writer(sink);
@@ -68,6 +78,9 @@ final class QueueSnapshot {
         publishDeduplicator.write(out);
         held.write(out);
         proposalDeduplicator.write(out);
+        if (!handoffs.isEmpty()) {
+            handoffs.write(out);
+        }
         out.flush();
     }
 
@@ -142,6 +155,7 @@ final class QueueSnapshot {
             PublishDeduplicator publishDeduplicator,
             HeldCommands held,
             ProposalDeduplicator proposalDeduplicator,
+            HandoffState handoffs,
             Timers.Sizing delayedShape,
             LongFunction<BlockStore> stores,
             QueueMemory memory) {
@@ -172,8 +186,11 @@ final class QueueSnapshot {
         DelayedExchangeSnapshot.read(in, delayedExchanges, delayedShape, stores, chunkedBodies);
         publishDeduplicator.read(in);
         held.read(in);
-        if (version == VERSION) {
+        if (version >= NO_HANDOFFS_VERSION) {
             proposalDeduplicator.read(in);
+        }
+        if (version == VERSION) {
+            handoffs.read(in);
         }
     }
 
@@ -231,7 +248,8 @@ final class QueueSnapshot {
             TreeMap<Long, DelayedExchangeState> delayedExchanges,
             PublishDeduplicator publishDeduplicator,
             HeldCommands held,
-            ProposalDeduplicator proposalDeduplicator) {
+            ProposalDeduplicator proposalDeduplicator,
+            HandoffState handoffs) {
         CRC32C crc = new CRC32C();
         write(
                 new TreeMap<>(queues),
@@ -240,6 +258,7 @@ final class QueueSnapshot {
                 publishDeduplicator,
                 held,
                 proposalDeduplicator,
+                handoffs,
                 bytes -> crc.update(bytes.duplicate()),
                 false);
         return crc.getValue();

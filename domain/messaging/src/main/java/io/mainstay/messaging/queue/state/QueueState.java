@@ -96,6 +96,13 @@ public final class QueueState {
                 level, number -> new PriorityLevel(store, memory, chunkedBodies));
     }
 
+    /// Returns whether the message exists and is not settled.
+    boolean contains(long sequence) {
+        PriorityLevel level = level(MessageSequence.priority(sequence));
+        long number = MessageSequence.number(sequence);
+        return level != null && number < level.tail && level.nextLive(number) == number;
+    }
+
     boolean wouldReject(int bodyBytes) {
         return wouldReject(1, bodyBytes);
     }

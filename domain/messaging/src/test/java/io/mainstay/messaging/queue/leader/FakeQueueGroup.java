@@ -6,9 +6,7 @@ import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
@@ -217,11 +215,12 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     @Override
-    public void publish(
-            OutgoingMessage message,
-            List<QueueView> targets,
-            PublishListener listener,
-            QueueDispatcher target) {
+    public boolean supportsHandoffs() {
+        return true;
+    }
+
+    @Override
+    public long randomId() {
         throw new UnsupportedOperationException();
     }
 

@@ -202,11 +202,10 @@ final class MessageChecker {
         return contents;
     }
 
-    /// Dead letters and delayed messages may be enqueued twice if a leader fails while publishing
-    /// them.
+    /// A message that was sent to two queues may be dead-lettered by each.
     boolean mayBeDuplicated(long id, long queue) {
         return topology.kindOf(queue) == SimTopology.Kind.DEAD
-                || Objects.requireNonNull(sent.get(id)).delayMs() > 0;
+                && targets(Objects.requireNonNull(sent.get(id))).size() > 1;
     }
 
     /// Returns the message's target queues, except deleted ones.

@@ -161,6 +161,28 @@ class PlantedQueueBugsTest {
                         QueueBugInjector.commands(
                                 command -> command instanceof Once once ? once.publish() : command),
                 " twice, as number "),
+        /// A dead letter or delayed message that the next leader repeats is stored again.
+        HANDOFF_ID_OMITTED(
+                3,
+                () ->
+                        new QueueBugInjector() {
+                            @Override
+                            boolean supportsHandoffs() {
+                                return false;
+                            }
+                        },
+                " twice, as number "),
+        /// Leaders share the publisher of their handoffs, so new ones are mistaken for duplicates.
+        HANDOFF_PUBLISHER_REUSED(
+                3,
+                () ->
+                        new QueueBugInjector() {
+                            @Override
+                            long randomId(long original) {
+                                return 1;
+                            }
+                        },
+                "in no queue any more"),
         /// A new message is mistaken for a duplicate.
         WRONG_DUPLICATES(
                 1,

@@ -53,6 +53,14 @@ class QueueBugInjector {
         return true;
     }
 
+    boolean supportsHandoffs() {
+        return true;
+    }
+
+    long randomId(long original) {
+        return original;
+    }
+
     /// Returns false for a bug that must be detected from the clients' side.
     boolean keepsReplicasIdentical() {
         return true;

@@ -62,6 +62,7 @@ final class QueueContentChecker {
         switch (command) {
             case Held held -> onDecoded(group, held.command(), bytes);
             case Once once -> onDecoded(group, once.publish(), bytes);
+            case QueueCommand.Handoff handoff -> onDecoded(group, handoff.publish(), bytes);
             case Publish publish ->
                     ids.put(
                             new Key(group, publish.address()),

@@ -7,9 +7,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -469,14 +467,13 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     @Override
-    public void publish(
-            OutgoingMessage message,
-            List<QueueView> targets,
-            PublishListener listener,
-            QueueDispatcher dispatcher) {
-        QueueSession session = openPublishSession(dispatcher);
-        session.publish(message, targets, listener, 0);
-        session.flush();
+    public boolean supportsHandoffs() {
+        return injector.supportsHandoffs();
+    }
+
+    @Override
+    public long randomId() {
+        return injector.randomId(host.random().nextLong());
     }
 
     @Override

@@ -202,7 +202,8 @@ class QueueMachineTest {
 
     private static void apply(Model model, QueueCommand command) {
         switch (command) {
-            case QueueCommand.Guard _ -> throw new IllegalArgumentException("Not generated");
+            case QueueCommand.Guard _, QueueCommand.BeginHandoff _, QueueCommand.Handoff _ ->
+                    throw new IllegalArgumentException("Not generated");
             case QueueCommand.Open open -> {
                 model.queues.putIfAbsent(open.queue(), new TreeMap<>());
                 model.tails.putIfAbsent(open.queue(), new TreeMap<>());
