@@ -39,6 +39,9 @@ final class DispatcherLogWriter {
     private boolean flushRequested;
     private boolean inFlight;
 
+    /// Incremented when the leadership is lost.
+    private int leadership;
+
     DispatcherLogWriter(QueueDispatcher dispatcher) {
         this.dispatcher = dispatcher;
     }
@@ -66,6 +69,7 @@ final class DispatcherLogWriter {
     }
 
     void onLeadershipLost() {
+        leadership++;
         settling.clear();
         settlingSinceMs = NEVER;
     }
@@ -101,10 +105,11 @@ final class DispatcherLogWriter {
                 sent.add(command);
             }
         }
+        int proposedIn = leadership;
         dispatcher.proposeControl(
                 sent,
                 durability(sent),
-                outcome -> dispatcher.submit(() -> onProposalCompleted(sent, outcome)));
+                outcome -> dispatcher.submit(() -> onProposalCompleted(proposedIn, sent, outcome)));
     }
 
     /// Syncs only for a durable queue's reservation. A power failure may lose an ack, but the
@@ -140,7 +145,13 @@ final class DispatcherLogWriter {
         return flushRequested || now - settlingSinceMs >= lingerMs;
     }
 
-    private void onProposalCompleted(List<QueueCommand> sent, ProposalOutcome outcome) {
+    private void onProposalCompleted(
+            int proposedIn, List<QueueCommand> sent, ProposalOutcome outcome) {
+        if (proposedIn != leadership) {
+            // The messages are ready again, and their queues would not know of a retried
+            // settlement.
+            return;
+        }
         inFlight = false;
         if (dispatcher.isLeader() && !(outcome instanceof ProposalOutcome.Applied)) {
             // Settling is idempotent, so a retry is safe.
