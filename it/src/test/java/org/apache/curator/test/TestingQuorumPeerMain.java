@@ -5,9 +5,12 @@ import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,6 +118,35 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
                     "a cluster of " + ensemble.size(),
                     TIMEOUT,
                     () -> allVote(node, ensemble.size()));
+            for (int clientPort : ensemble) {
+                awaitClientAddresses(clientPort, ensemble.size());
+            }
+        }
+    }
+
+    /// A node announces its client address after it has joined, and may be a voter before that.
+    private static void awaitClientAddresses(int clientPort, int nodes)
+            throws IOException, InterruptedException {
+        try (ZooKeeper client = new ZooKeeper("127.0.0.1:" + clientPort, 30_000, _ -> {})) {
+            Conditions.await(
+                    "every client address in the configuration",
+                    TIMEOUT,
+                    () -> countClientAddresses(client) >= nodes);
+        }
+    }
+
+    private static long countClientAddresses(ZooKeeper client)
+            throws KeeperException, InterruptedException {
+        try {
+            byte[] config = client.getConfig(false, null);
+            return config == null
+                    ? 0
+                    : new String(config, StandardCharsets.UTF_8)
+                            .lines()
+                            .filter(line -> line.contains(";"))
+                            .count();
+        } catch (KeeperException.ConnectionLossException e) {
+            return 0;
         }
     }
 
