@@ -344,8 +344,8 @@ class PlantedQueueBugsTest {
     void isDetected(Bug bug) {
         // Set the property to run only selected bugs.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
-        // The seed that is known to find this rare bug. An outdated value only costs time.
-        int first = bug == Bug.UNACKED_RECOVERY_SKIPPED ? 5 : 1;
+        // The seed that is known to find these rare bugs. An outdated value only costs time.
+        int first = bug == Bug.UNACKED_RECOVERY_SKIPPED || bug == Bug.HANDOFF_ID_OMITTED ? 5 : 1;
         String failure =
                 SimulationRunner.firstFailure(
                         first,

@@ -164,7 +164,7 @@ class IdempotentPublishTest {
                     bytes.writeBytes(some);
                 });
         QueueMachine other = new QueueMachine();
-        other.restore(machine.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
+        other.restore(machine.writtenVersion(), ByteBuffer.wrap(bytes.toByteArray()));
         assertThat(other.digest()).isEqualTo(machine.digest());
         return other;
     }

@@ -156,7 +156,7 @@ class LongPriorityLevelTest {
                     bytes.writeBytes(copy);
                 });
         QueueMachine other = new QueueMachine(blocks);
-        other.restore(machine.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
+        other.restore(machine.writtenVersion(), ByteBuffer.wrap(bytes.toByteArray()));
         assertThat(other.digest()).isEqualTo(machine.digest());
         return other;
     }

@@ -52,7 +52,7 @@ class ProposalDeduplicatorTest {
                     bytes.writeBytes(copy);
                 });
         QueueMachine other = new QueueMachine();
-        other.restore(machine.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
+        other.restore(machine.writtenVersion(), ByteBuffer.wrap(bytes.toByteArray()));
         assertThat(other.digest()).isEqualTo(machine.digest());
         return other;
     }

@@ -142,7 +142,7 @@ class QueueMemoryPressureTest {
                     part.get(copy);
                     bytes.writeBytes(copy);
                 });
-        limited.restore(limited.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
+        limited.restore(limited.writtenVersion(), ByteBuffer.wrap(bytes.toByteArray()));
     }
 
     @Test
