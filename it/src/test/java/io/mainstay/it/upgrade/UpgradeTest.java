@@ -58,7 +58,7 @@ class UpgradeTest {
                                 FirstReleaseData.Expected.class);
         try (NodeProcess node = NodeProcess.start(directory, settings(groups))) {
             assertThat(Files.readString(directory.resolve("data/identity")))
-                    .startsWith("format=3\n");
+                    .startsWith("format=6\n");
             FirstReleaseData.check(node, expected);
             node.kill();
             node.restart();

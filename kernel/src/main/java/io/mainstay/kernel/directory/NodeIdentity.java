@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 ///
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
 ///     [DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one.
-///     5 is either of them, in a directory with sealed segments
+///     5 is either of them, in a directory with sealed segments. 6 is any of them, in a cluster at format level 6
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures
 /// @param dataGroups see [RaftGroupsConfig], as for `serviceGroups`
@@ -93,6 +93,8 @@ public record NodeIdentity(
     private static final int FORMAT_WITH_REPLICAS = 4;
 
     private static final int FORMAT_WITH_SEGMENTS = 5;
+
+    private static final int FORMAT_WITH_LEVEL_6 = 6;
 
     /// Orders the updates of the file.
     private static final Object WRITE_LOCK = new Object();
@@ -362,19 +364,28 @@ public record NodeIdentity(
     /// Raises a directory's format before its first sealed segment. An earlier release would start
     /// without those payloads. Durable on return.
     public static void markSealedSegments(Disk disk) throws IOException {
+        raiseFormat(disk, FORMAT_WITH_SEGMENTS);
+    }
+
+    /// Raises the format of a directory whose logs may have entries of format level 6. Durable on return.
+    public static void markFormatLevel6(Disk disk) throws IOException {
+        raiseFormat(disk, FORMAT_WITH_LEVEL_6);
+    }
+
+    private static void raiseFormat(Disk disk, int format) throws IOException {
         synchronized (WRITE_LOCK) {
             NodeIdentity stored = read(disk);
-            if (stored.format < FORMAT_WITH_SEGMENTS) {
-                stored.withSealedSegments().replaceFile(disk);
+            if (stored.format < format) {
+                stored.withFormat(format).replaceFile(disk);
             } else {
                 disk.syncDirectory("");
             }
         }
     }
 
-    private NodeIdentity withSealedSegments() {
+    private NodeIdentity withFormat(int newFormat) {
         return new NodeIdentity(
-                FORMAT_WITH_SEGMENTS,
+                newFormat,
                 nodeId,
                 dataGroups,
                 serviceGroups,
@@ -387,11 +398,11 @@ public record NodeIdentity(
                 hasKeyspace);
     }
 
-    /// Replaces the file durably, but keeps the mark of [#markSealedSegments].
+    /// Replaces the file durably, but keeps the marks of [#markSealedSegments] and [#markFormatLevel6].
     public void write(Disk disk) throws IOException {
         synchronized (WRITE_LOCK) {
-            boolean isMarked = exists(disk) && read(disk).format == FORMAT_WITH_SEGMENTS;
-            (isMarked ? withSealedSegments() : this).replaceFile(disk);
+            int stored = exists(disk) ? read(disk).format : format;
+            (stored >= FORMAT_WITH_SEGMENTS ? withFormat(stored) : this).replaceFile(disk);
         }
     }
 
@@ -436,13 +447,13 @@ public record NodeIdentity(
         String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         try {
             int format = Integer.parseInt(value(text, "format"));
-            if (format > FORMAT_WITH_SEGMENTS) {
+            if (format > FORMAT_WITH_LEVEL_6) {
                 throw new IOException(
                         disk.describe(FILE)
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
                                 + "; this release reads formats 1 to "
-                                + FORMAT_WITH_SEGMENTS
+                                + FORMAT_WITH_LEVEL_6
                                 + ": start that release again, or restore a backup");
             }
             verifyChecksum(format, text);

@@ -286,7 +286,7 @@ class DirectoryUpgradeTest {
         SimDisk disk = oldDirectory();
         String known = new String(disk.content("identity"), StandardCharsets.UTF_8);
         disk.replace(
-                "identity", known.replace("format=2", "format=6").getBytes(StandardCharsets.UTF_8));
+                "identity", known.replace("format=2", "format=7").getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(() -> open(disk))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("a later release of Mainstay wrote this data directory");

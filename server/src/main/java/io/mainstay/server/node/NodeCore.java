@@ -330,6 +330,11 @@ public record NodeCore(
         services.register(ServiceRuntime.class, runtime);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);
+        DirectoryFormatMarker marker =
+                new DirectoryFormatMarker(platform, () -> placement.placement().level());
+        parts.add(marker);
+        marker.markIfDue();
+        runtime.every(ServiceRuntime.TICK, marker::tick);
         KeyspaceGroupProvisioner keyspace = services.get(KeyspaceGroupProvisioner.class);
         keyspace.reconcile().join();
         runtime.every(
