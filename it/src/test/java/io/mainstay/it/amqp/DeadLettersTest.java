@@ -10,11 +10,14 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Tests the dead-lettering of rejected, expired and overflowing messages, and the headers that
 /// record their history.
@@ -62,6 +65,46 @@ class DeadLettersTest {
         assertThat(deaths(AmqpTestContext.take(channel, dead)))
                 .singleElement()
                 .satisfies(death -> assertThat(death.get("queue")).hasToString(queue));
+    }
+
+    /// More messages than are published at once, or bodies that must be read from disk.
+    @ParameterizedTest
+    @CsvSource({"3000, 10, true", "3000, 10, false", "5, 2000000, false"})
+    void messagesThatWereRejectedBeforeTheQueueIsDeletedAreDeadLettered(
+            int count, int bytes, boolean autoDelete, AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.channel();
+        String dead = amqp.queue(channel);
+        String queue = dead + ".source";
+        channel.queueDeclare(
+                queue,
+                true,
+                false,
+                autoDelete,
+                Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", dead));
+        AtomicLong lastTag = new AtomicLong();
+        String consumer =
+                channel.basicConsume(
+                        queue,
+                        false,
+                        (_, delivery) -> lastTag.set(delivery.getEnvelope().getDeliveryTag()),
+                        _ -> {});
+        for (int i = 0; i < count; i++) {
+            channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[bytes]);
+        }
+        Conditions.await("all deliveries", AmqpTestContext.TIMEOUT, () -> lastTag.get() == count);
+
+        channel.basicNack(count, true, false);
+        if (autoDelete) {
+            channel.basicCancel(consumer);
+        } else {
+            channel.queueDelete(queue);
+        }
+
+        Conditions.await(
+                "all dead letters",
+                AmqpTestContext.TIMEOUT,
+                () -> channel.messageCount(dead) >= count);
+        assertThat(channel.messageCount(dead)).isEqualTo(count);
     }
 
     @Test

@@ -54,6 +54,13 @@ abstract class AbstractLeaderQueue {
         onOpened(state);
     }
 
+    /// Called when the queue was deleted from the topology, before it is shut down.
+    ///
+    /// @param deleteState runs when the queue's messages are no longer needed
+    void onDeleted(Runnable deleteState) {
+        deleteState.run();
+    }
+
     /// Called after entries that affect this queue were applied.
     abstract void onApplied();
 

@@ -17,9 +17,11 @@ import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
 import io.mainstay.messaging.queue.state.QueueEntry;
+import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,11 @@ final class DeadLetterPublisher {
 
     private long lastSettled = ReadyMessages.NONE;
 
+    private @Nullable Deletion deletion;
+
+    /// @param state stays in the state machine, with the messages' bytes, until `done` has run
+    private record Deletion(QueueState state, int leadershipEpoch, Runnable done) {}
+
     /// @param rejected the message, if the queue rejected the publish; it then has no sequence
     private record PendingDeadLetter(
             long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
@@ -84,7 +91,7 @@ final class DeadLetterPublisher {
 
     /// A rejected publish never waits for a [RepublishPause]: the next leader would not know of it.
     private boolean isPaused(PendingDeadLetter item) {
-        return item.rejected == null && dispatcher.isRepublishPaused();
+        return item.rejected == null && deletion == null && dispatcher.isRepublishPaused();
     }
 
     private @Nullable PendingDeadLetter nextDue() {
@@ -134,19 +141,40 @@ final class DeadLetterPublisher {
         if (item.rejected != null) {
             return false;
         }
-        QueueEntry entry = queue.entry(item.sequence);
+        QueueEntry entry = entry(item.sequence);
         MessageLoader loader = dispatcher.messageLoader();
         return loader.isRemote(queue.view.id(), entry, loader.chunksOf(entry));
     }
 
+    /// Continues after the queue's deletion, because its consumers have rejected these messages
+    /// before that. Call before the queue is closed.
+    ///
+    /// @param done runs when all dead letters are published, unless the leadership ends first
+    void onQueueDeleted(QueueState state, Runnable done) {
+        deletion = new Deletion(state, dispatcher.leadershipEpoch(), done);
+        drain();
+    }
+
+    private boolean isStopped() {
+        return deletion == null
+                ? queue.isClosed()
+                : deletion.leadershipEpoch != dispatcher.leadershipEpoch();
+    }
+
+    private QueueEntry entry(long sequence) {
+        return deletion == null
+                ? queue.entry(sequence)
+                : deletion.state.levelOf(sequence).entry(MessageSequence.number(sequence));
+    }
+
     void drain() {
-        if (queue.isClosed()) {
+        if (isStopped()) {
             waiting.clear();
             return;
         }
         while (!loading && inFlight < MAX_PENDING && nextDue() instanceof PendingDeadLetter next) {
             RejectedMessage rejected = next.rejected;
-            QueueEntry entry = rejected == null ? queue.entry(next.sequence) : rejected.entry();
+            QueueEntry entry = rejected == null ? entry(next.sequence) : rejected.entry();
             ByteBuffer bytes = dispatcher.messageLoader().cached(entry);
             if (bytes == null) {
                 loading = true;
@@ -161,6 +189,13 @@ final class DeadLetterPublisher {
             }
             waiting.remove(next);
             publish(next, new StoredMessage(bytes));
+        }
+        if (deletion instanceof Deletion completed
+                && waiting.isEmpty()
+                && inFlight == 0
+                && !loading) {
+            deletion = null;
+            completed.done.run();
         }
     }
 
@@ -177,6 +212,10 @@ final class DeadLetterPublisher {
                     () -> {
                         stalled = true;
                         loading = false;
+                        if (deletion != null) {
+                            // As in a purge, a lost object must not keep the queue's data forever.
+                            removeStalled();
+                        }
                         drain();
                     };
             dispatcher.submit(() -> dispatcher.retryLater(retry, queue), queue);
@@ -203,7 +242,7 @@ final class DeadLetterPublisher {
     private void onLoaded(PendingDeadLetter next, ByteBuffer bytes) {
         stalled = false;
         loading = false;
-        if (nextDue() == next) {
+        if (!isStopped() && nextDue() == next) {
             waiting.remove(next);
             publish(next, new StoredMessage(bytes));
         }
@@ -244,9 +283,9 @@ final class DeadLetterPublisher {
                                             "UNCONFIRMED",
                                             "The dead letter was not confirmed and will be retried");
                                 }
-                                countInFlight(item, -1);
                                 dispatcher.retryLater(
                                         () -> {
+                                            countInFlight(item, -1);
                                             waiting.addFirst(item);
                                             drain();
                                         },

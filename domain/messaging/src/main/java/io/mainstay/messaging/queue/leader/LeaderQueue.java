@@ -148,6 +148,15 @@ final class LeaderQueue extends AbstractLeaderQueue {
         overflow.onPublishRejected(message);
     }
 
+    @Override
+    void onDeleted(Runnable deleteState) {
+        if (state == null) {
+            deleteState.run();
+        } else {
+            deadLetters.onQueueDeleted(state, deleteState);
+        }
+    }
+
     DeadLetterPublisher deadLetters() {
         return deadLetters;
     }

@@ -111,12 +111,14 @@ public final class LeaderQueueRegistry {
             AbstractLeaderQueue queue = queues.remove(id);
             if (queue != null) {
                 context.reportStats(queue.view, queue.stats());
+                queue.onDeleted(() -> housekeeper.delete(id));
                 queue.shutDown(QueueRejections.notFound(queue.view));
                 dispatcher.onQueueDeleted(queue);
                 context.removeStats(id);
+            } else {
+                delayedExchanges.remove(id);
+                housekeeper.delete(id);
             }
-            delayedExchanges.remove(id);
-            housekeeper.delete(id);
         }
         for (QueueView view : changed) {
             AbstractLeaderQueue queue = queues.get(view.id());

@@ -163,6 +163,11 @@ public final class QueueDispatcher {
         return inbox.isLeader();
     }
 
+    /// Returns a number that changes whenever this node gains or loses the leadership.
+    int leadershipEpoch() {
+        return leadershipEpoch;
+    }
+
     boolean isRemoved() {
         return removed;
     }
