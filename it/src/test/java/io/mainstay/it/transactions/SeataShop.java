@@ -129,15 +129,20 @@ final class SeataShop implements AutoCloseable {
         return orders;
     }
 
-    /// Waits until the application has taken its orders and all transactions have ended. Then
-    /// checks that stock and points changed for exactly the orders that were sold.
-    void awaitAndVerify(JavaProcess application, int atLeast) throws SQLException {
+    /// Waits until the application has taken its orders and all transactions have ended.
+    void awaitTransactions(JavaProcess application) {
         awaitLastOrder(application);
         String open = node.httpUrl() + "/api/v1/transactions?state=open";
         await(
                 "the end of all transactions",
                 application,
                 () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
+    }
+
+    /// Like [#awaitTransactions]. Then checks that stock and points changed for exactly the orders
+    /// that were sold.
+    void awaitAndVerify(JavaProcess application, int atLeast) throws SQLException {
+        awaitTransactions(application);
         assertThat(acceptedOrders(application))
                 .as(application.log())
                 .hasSizeGreaterThanOrEqualTo(atLeast);

@@ -86,6 +86,10 @@ class SeataStarterTest {
                 SeataShop.awaitOrders(application, 200);
                 application.kill();
             }
+            // Until they time out, the incomplete orders lock an arbitrary share of the items.
+            try (JavaProcess application = shop.startApplication(mode, 90_000, 20)) {
+                shop.awaitTransactions(application);
+            }
             try (JavaProcess application = shop.startApplication(mode, 100_000, 100)) {
                 shop.awaitAndVerify(application, 50);
             }
