@@ -392,6 +392,11 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             client.poll();
             idle = queue.hasMoreWork() ? 0 : idle + 1;
         } while (queue.hasMoreWork() || queue.timeoutMs() <= 0 && idle < MAX_IDLE_POLLS);
+        if (!group.hasLiveLeader) {
+            // Without a leader, reads may be served stale. That must end before this replica
+            // acknowledges the new leader's writes, not with the next sample.
+            group.hasLiveLeader = EngineAccess.hasLiveLeader(client, time.milliseconds());
+        }
         if (group.log.committedEnd() > committed
                 && group.log.positionAfter(committed)
                         <= group.rules.visiblePosition(group.journal)) {
