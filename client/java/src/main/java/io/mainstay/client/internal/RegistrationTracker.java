@@ -46,6 +46,7 @@ final class RegistrationTracker {
     private final Map<Long, TrackedRegistration> inFlight = new HashMap<>();
     private final Map<Long, CompletableFuture<Void>> drains = new HashMap<>();
     private long lastRequestId;
+    private long lastChangeMs;
     private boolean connected;
     private volatile boolean closed;
 
@@ -190,6 +191,9 @@ final class RegistrationTracker {
 
         private long requestId;
 
+        /// The time of the last change to `desired`; 0 until it is first sent.
+        private long changedAtMs;
+
         TrackedRegistration(Instance instance) {
             this.instance = instance;
             this.desired = instance;
@@ -211,8 +215,13 @@ final class RegistrationTracker {
                                 .setService(ProtoConverter.service(key.service()))
                                 .setInstanceId(key.instanceId()));
             } else {
+                if (changedAtMs == 0) {
+                    lastChangeMs = Math.max(lastChangeMs + 1, loop.wallMs());
+                    changedAtMs = lastChangeMs;
+                }
                 frame.setRegister(
                         Register.newBuilder()
+                                .setChangedAtMs(changedAtMs)
                                 .setRequestId(requestId)
                                 .setInstance(
                                         ProtoConverter.instance(
@@ -341,6 +350,7 @@ final class RegistrationTracker {
             return change(
                     () -> {
                         cancelled = false;
+                        changedAtMs = other.equals(desired) ? changedAtMs : 0;
                         desired = other;
                     });
         }

@@ -58,6 +58,24 @@ class RegistrationTrackerTest {
     }
 
     @Test
+    void onlyAChangedInstanceGetsALaterTimestamp() {
+        Registration one = link.register(instance().build());
+        one.status(InstanceStatus.DOWN);
+        one.status(InstanceStatus.DOWN);
+        loop.advance(1);
+
+        long[] times =
+                node.frames.stream()
+                        .filter(ClientFrame::hasRegister)
+                        .mapToLong(frame -> frame.getRegister().getChangedAtMs())
+                        .toArray();
+
+        assertThat(times).hasSize(3);
+        assertThat(times[0]).isPositive().isLessThan(times[1]);
+        assertThat(times[2]).isEqualTo(times[1]);
+    }
+
+    @Test
     void instanceRejectedAfterNodeRestartIsNotReportedAsRegistered() {
         Registration one = link.register(instance().build());
         loop.advance(1);

@@ -71,6 +71,15 @@ public record InstanceRegistration(
 
     /// Returns a copy with another declared status.
     public InstanceRegistration withDeclared(ServiceInstanceStatus status) {
+        return with(status, ownerStampMs);
+    }
+
+    /// Returns a copy that replaces an instance regardless of its owner's timestamp.
+    public InstanceRegistration withoutOwnerStamp() {
+        return with(declared, 0);
+    }
+
+    private InstanceRegistration with(ServiceInstanceStatus status, long stampMs) {
         return new InstanceRegistration(
                 key,
                 holder,
@@ -88,6 +97,6 @@ public record InstanceRegistration(
                 status,
                 override,
                 lease,
-                ownerStampMs);
+                stampMs);
     }
 }

@@ -200,11 +200,35 @@ public final class RegistrySessionManager {
             boolean mayAdopt,
             Consumer<ChangeOutcome> done) {
         Optional<RegisteredInstance> existing = findUnchanged(registration);
-        if (mayAdopt && existing.isPresent() && renew(registration.key(), origin)) {
+        if (mayAdopt
+                && existing.isPresent()
+                && !needsOwnerStamp(existing.get(), registration)
+                && renew(registration.key(), origin)) {
             done.accept(new ChangeOutcome.Done(existing.get().revision()));
         } else {
-            registry.register(registration, origin, done);
+            registry.register(
+                    isBehindOtherClient(registration)
+                            ? registration.withoutOwnerStamp()
+                            : registration,
+                    origin,
+                    done);
         }
+    }
+
+    /// A change between the two timestamps may still be buffered at a stalled node.
+    private static boolean needsOwnerStamp(
+            RegisteredInstance existing, InstanceRegistration registration) {
+        return existing.ownerStampMs() < registration.ownerStampMs();
+    }
+
+    /// Timestamps order the changes of one client. Another client's clock must not prevent a takeover.
+    private boolean isBehindOtherClient(InstanceRegistration registration) {
+        return registry.instance(registration.key())
+                .filter(
+                        instance ->
+                                !instance.holder().equals(registration.holder())
+                                        && instance.ownerStampMs() > registration.ownerStampMs())
+                .isPresent();
     }
 
     void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {

@@ -38,7 +38,8 @@ final class RegistryFrameMapper {
 
     /// Converts a requested instance to a registration, with the session's client as its holder and
     /// the session's lease terms.
-    static InstanceRegistration registration(RegistrySession session, Instance requested) {
+    static InstanceRegistration registration(
+            RegistrySession session, Instance requested, long changedAtMs) {
         SortedMap<String, String> noAttributes = Collections.emptySortedMap();
         String host = requested.getHost();
         return new InstanceRegistration(
@@ -58,7 +59,7 @@ final class RegistryFrameMapper {
                 status(requested.getStatus()),
                 null,
                 session.terms().lease(),
-                0);
+                changedAtMs);
     }
 
     static InstanceKey key(RegistrySession session, String service, String instanceId) {

@@ -208,7 +208,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         requireRegisterPermission();
         long requestId = frame.getRegister().getRequestId();
         InstanceRegistration registration =
-                RegistryFrameMapper.registration(current, frame.getRegister().getInstance());
+                RegistryFrameMapper.registration(
+                        current,
+                        frame.getRegister().getInstance(),
+                        frame.getRegister().getChangedAtMs());
         if (!current.hasRoomFor(registration.key(), GrpcLimits.MAX_INSTANCES)) {
             send(
                     RegistryFrameMapper.result(

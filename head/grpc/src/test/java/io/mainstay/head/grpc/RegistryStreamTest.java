@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Drain;
@@ -254,6 +255,38 @@ class RegistryStreamTest {
             assertThat(owner.hello("owner").getResumed()).isFalse();
             assertThat(owner.register("orders", "a").getRevision()).isEqualTo(revision);
         }
+    }
+
+    @Test
+    void lateChangeFromAnAbandonedStreamDoesNotReplaceANewerOne() throws Exception {
+        try (GrpcRegistryTestClient abandoned = client();
+                GrpcRegistryTestClient current = client();
+                GrpcRegistryTestClient successor = client()) {
+            abandoned.hello("owner");
+            current.hello("owner");
+            successor.hello("another process");
+            assertThat(zoneAfterRegistering(abandoned, "first", 100)).isEqualTo("first");
+            assertThat(zoneAfterRegistering(current, "first", 300)).isEqualTo("first");
+
+            assertThat(zoneAfterRegistering(abandoned, "late", 200)).isEqualTo("first");
+
+            assertThat(zoneAfterRegistering(current, "newer", 400)).isEqualTo("newer");
+            assertThat(zoneAfterRegistering(successor, "slow clock", 50)).isEqualTo("slow clock");
+        }
+    }
+
+    private String zoneAfterRegistering(
+            GrpcRegistryTestClient client, String zone, long changedAtMs) throws Exception {
+        ClientFrame.Builder frame =
+                GrpcRegistryTestClient.registration("orders", "a", zone, Map.of(), changedAtMs);
+        frame.getRegisterBuilder().setChangedAtMs(changedAtMs);
+        client.send(frame);
+        assertThat(client.next(ServerFrame::hasResult, ServerFrame::getResult).getCode())
+                .isEqualTo(Result.Code.DONE);
+        return node.registry
+                .instance(new InstanceKey("default", "ORDERS", "a"))
+                .orElseThrow()
+                .zone();
     }
 
     @Test
