@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,9 @@ final class DispatchedMessages {
 
     /// The messages that the application is not known to have received, by dispatch number.
     private final LinkedHashMap<Long, Entry> buffered = new LinkedHashMap<>();
+
+    /// See [#holdSuspectedDuplicate].
+    private final LinkedHashSet<Entry> suspectedDuplicates = new LinkedHashSet<>();
 
     private final Map<Long, List<Entry>> ackedByTransaction = new HashMap<>();
 
@@ -141,12 +145,42 @@ final class DispatchedMessages {
         }
     }
 
+    /// Keeps a redelivered message that the client has suppressed as a duplicate. The application
+    /// may still hold its first delivery, and then acks that before any later dispatch.
+    ///
+    /// @return false if there is no such message
+    boolean holdSuspectedDuplicate(OpenWireMessageId id) {
+        Entry entry = find(id);
+        if (entry == null || !entry.redelivered) {
+            return false;
+        }
+        markReplayed(id);
+        if (ackedByTransaction.values().stream().noneMatch(acked -> acked.contains(entry))) {
+            suspectedDuplicates.add(entry);
+        }
+        return true;
+    }
+
+    /// Removes the suspected duplicates that the application has skipped, given a later ack.
+    List<Entry> removeSkippedDuplicates(OpenWireMessageId acked) {
+        if (suspectedDuplicates.isEmpty()) {
+            return List.of();
+        }
+        List<Entry> skipped =
+                suspectedDuplicates.stream()
+                        .filter(entry -> entry.dispatchNumber < acked.dispatchNumber())
+                        .toList();
+        skipped.forEach(this::remove);
+        return skipped;
+    }
+
     /// Returns the unacked messages that the application has received.
     List<Entry> received() {
         return inOrder().filter(entry -> !buffered.containsKey(entry.dispatchNumber)).toList();
     }
 
     void remove(Entry entry) {
+        suspectedDuplicates.remove(entry);
         buffered.remove(entry.dispatchNumber);
         if (dispatched.remove(entry.key) == null) {
             replayed.remove(entry.key);
@@ -154,6 +188,7 @@ final class DispatchedMessages {
     }
 
     void addToTransaction(long transaction, Entry entry) {
+        suspectedDuplicates.remove(entry);
         buffered.remove(entry.dispatchNumber);
         ackedByTransaction.computeIfAbsent(transaction, _ -> new ArrayList<>()).add(entry);
     }

@@ -275,6 +275,13 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             repeatPull(ack);
         } else if (ack.type() == AckType.DELIVERED || ack.type() == AckType.REDELIVERED) {
             messages.markReceivedUpTo(ack.last().dispatchNumber());
+        } else if (isDuplicate(ack)
+                && transactions.isUsed()
+                && messages.holdSuspectedDuplicate(ack.last())) {
+            context.socket()
+                    .await(
+                            context.jms().prepareDeadLetters(source().queue()),
+                            _ -> repeatPull(ack));
         } else if (ack.type() == AckType.POISON) {
             context.socket()
                     .await(
@@ -288,8 +295,10 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                             });
         } else if (ack.transaction() == OpenWireRequest.NO_TRANSACTION) {
             settle(ack);
+            settleSkippedDuplicates(ack);
         } else {
             settleIn(transactions.join(ack.transaction(), info.id()), ack);
+            settleSkippedDuplicates(ack);
         }
         grantCredit();
     }
@@ -306,12 +315,26 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             context.socket().fail(limit);
             throw limit;
         }
+        settleSkippedDuplicates(ack);
         grantCredit();
         return transaction.commit();
     }
 
     private void settle(MessageAck ack) {
         take(ack).forEach(entry -> source().settle(entry.tag(), false, settlementOf(ack, entry)));
+    }
+
+    /// A transacted session cannot have processed such a message, or its commit would have removed
+    /// it. It is therefore dispatched again.
+    private void settleSkippedDuplicates(MessageAck later) {
+        if (later.type() == AckType.EXPIRED) {
+            // The client drops an expired message ahead of the application.
+            return;
+        }
+        boolean transacted = later.transaction() != OpenWireRequest.NO_TRANSACTION;
+        for (DispatchedMessages.Entry entry : messages.removeSkippedDuplicates(later.last())) {
+            source().settle(entry.tag(), false, transacted ? rename(entry) : dropDuplicate(entry));
+        }
     }
 
     /// In `DUPS_OK` mode, a subscriber's ack spans a message on which its listener threw, but does
@@ -332,20 +355,30 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         return matched;
     }
 
-    /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have finished with the first delivery.
     private Settlement settlementOf(MessageAck ack, DispatchedMessages.Entry entry) {
-        if (isDuplicate(ack)
-                && (!entry.redelivered()
-                        || source().queue().settings().deadLetterExchange() == null)) {
-            // It is no duplicate, or rejecting would drop it.
-            renamed.add(entry.key());
-            if (renamed.size() > MAX_RENAMED) {
-                renamed.removeFirst();
-            }
-            return Settlement.RELEASE;
+        if (isDuplicate(ack)) {
+            return dropDuplicate(entry);
         }
         boolean failed = ack.type() == AckType.POISON || ack.type() == AckType.EXPIRED;
         return failed ? Settlement.REJECT : Settlement.ACK;
+    }
+
+    /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have
+    /// finished with the first delivery. It is renamed instead if it is no duplicate, or if
+    /// rejecting would drop it.
+    private Settlement dropDuplicate(DispatchedMessages.Entry entry) {
+        return entry.redelivered() && source().queue().settings().deadLetterExchange() != null
+                ? Settlement.REJECT
+                : rename(entry);
+    }
+
+    /// Gives a message a key that the client has not seen, for its next dispatch.
+    private Settlement rename(DispatchedMessages.Entry entry) {
+        renamed.add(entry.key());
+        if (renamed.size() > MAX_RENAMED) {
+            renamed.removeFirst();
+        }
+        return Settlement.RELEASE;
     }
 
     private static boolean isDuplicate(MessageAck ack) {

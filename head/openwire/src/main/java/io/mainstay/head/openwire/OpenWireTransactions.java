@@ -43,14 +43,22 @@ final class OpenWireTransactions {
 
     private final OpenWireContext context;
     private final Map<Long, OpenTransaction> open = new HashMap<>();
+    private boolean used;
 
     OpenWireTransactions(OpenWireContext context) {
         this.context = context;
     }
 
+    /// Returns whether a transaction has begun on this socket. Clients do not report the
+    /// acknowledgement mode of a session.
+    boolean isUsed() {
+        return used;
+    }
+
     void begin(long id) throws ClientException {
         if (!open.containsKey(id)) {
             OpenWireRules.checkCount(open.size(), "open transactions");
+            used = true;
             open.put(
                     id,
                     new OpenTransaction(
