@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
@@ -20,16 +21,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests that clients continue with the next leader after a queue's leadership is transferred or
@@ -62,7 +69,7 @@ class LeaderChangeTest {
         eventLoop.shutdown();
     }
 
-    private final class RecordingListener implements DeliveryListener {
+    private class RecordingListener implements DeliveryListener {
         @Override
         public void onSubscribed(QueueConsumer consumer) {}
 
@@ -181,6 +188,50 @@ class LeaderChangeTest {
                         transferLeadership(time);
                     }
                 });
+    }
+
+    /// Each transfer follows a delivery sooner than the leader logs its settlement.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void autoAckedMessagesAreNotRedelivered(boolean connectedBeforeReplication) throws Exception {
+        MessagingTestNode first = nodes.node(1);
+        if (connectedBeforeReplication) {
+            first.members = Set.of(1);
+        } else {
+            nodes.promoteAllToVoters();
+        }
+        QueueView consumed = first.declare("consumed");
+        QueueView fetched = first.declare("fetched");
+        QueueSession session = first.messaging.openSession(eventLoop, "client");
+        BlockingQueue<Long> delivered = new LinkedBlockingQueue<>();
+        var listener =
+                new RecordingListener() {
+                    @Override
+                    public void onDelivery(QueueConsumer consumer, Delivery delivery) {
+                        delivered.add(delivery.message().body().getLong());
+                    }
+                };
+        var spec = new ConsumerSpec("tag", true, false, 0, 0, null, new StreamOffset.Next());
+        eventLoop.execute(() -> session.consume(consumed, spec, listener));
+        for (int round = 0; round < 6; round++) {
+            long number = round;
+            CompletableFuture<GetOutcome> got = new CompletableFuture<>();
+            eventLoop.execute(
+                    () -> {
+                        publish(session, consumed, number);
+                        publish(session, fetched, number);
+                        session.get(fetched, true, got::complete);
+                    });
+            assertThat(delivered.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(number);
+            var response = (GetOutcome.Fetched) got.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(response.delivery().message().body().getLong()).isEqualTo(number);
+            if (round == 0 && connectedBeforeReplication) {
+                nodes.promoteAllToVoters();
+            } else {
+                transferLeadership(round);
+            }
+        }
+        assertThat(problems).isEmpty();
     }
 
     @Test

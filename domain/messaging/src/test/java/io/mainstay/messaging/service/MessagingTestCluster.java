@@ -52,6 +52,7 @@ final class MessagingTestCluster implements AutoCloseable {
     /// new leader.
     void transferLeadershipTo(int successor) {
         await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
                 .until(
                         () -> {
                             nodes.forEach(node -> node.groups.resign(QUEUES, successor));

@@ -505,12 +505,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     /// Returns whether the message exists and is not settled.
     boolean contains(long sequence) {
-        QueueState current = state;
-        long number = MessageSequence.number(sequence);
-        return current != null
-                && current.level(MessageSequence.priority(sequence)) != null
-                && number < current.levelOf(sequence).tail()
-                && current.levelOf(sequence).nextLive(number) == number;
+        return state != null && state.contains(sequence);
     }
 
     /// Settles a message whose dead letter is stored.

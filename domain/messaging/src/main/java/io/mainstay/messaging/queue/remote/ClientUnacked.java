@@ -29,6 +29,16 @@ final class ClientUnacked {
         unacked.add(sequence);
     }
 
+    /// Records a delivery. With auto-ack it counts as a recent ack, because the leader logs its
+    /// settlement only afterwards.
+    void onDelivered(long sequence, boolean autoAck) {
+        if (autoAck) {
+            recordAck(sequence, sequence);
+        } else {
+            add(sequence);
+        }
+    }
+
     void remove(long sequence) {
         unacked.remove(sequence);
     }

@@ -137,8 +137,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
             if (hasPosition()) {
                 resumePoint = delivery.sequence() + 1;
             }
-            if (!spec.autoAck()) {
-                unacked.add(delivery.sequence());
+            if (!spec.autoAck() || !hasPosition()) {
+                unacked.onDelivered(delivery.sequence(), spec.autoAck());
             }
         }
         credit--;

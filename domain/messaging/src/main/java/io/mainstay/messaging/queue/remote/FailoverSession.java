@@ -22,10 +22,8 @@ import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -52,9 +50,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
     private final BooleanSupplier isSingleNode;
     private final Set<FailoverConsumer> consumers = new LinkedHashSet<>();
 
-    /// The unacked `basic.get` messages, by queue.
-    private final Map<Long, InOrderUnacked> unackedGets = new HashMap<>();
-
+    private final UnackedGets<InOrderUnacked> unackedGets;
     private final CommitSequencer commits;
 
     /// Whether the session is registered to report to the next leader.
@@ -77,6 +73,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         this.local = local;
         this.executor = executor;
         this.isSingleNode = isSingleNode;
+        this.unackedGets = new UnackedGets<>(manager::hasQueue, InOrderUnacked::new);
         this.commits = new CommitSequencer(this::send, manager::nextId, this::onCommitted);
     }
 
@@ -196,13 +193,20 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             failOver().get(queue, autoAck, done);
             return;
         }
-        if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _) && !autoAck) {
-            registerForFailover();
-            unackedGets
-                    .computeIfAbsent(queue.id(), id -> new InOrderUnacked())
-                    .add(delivery.sequence());
+        if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
+            onFetched(queue, delivery.sequence(), autoAck);
         }
         done.accept(outcome);
+    }
+
+    private void onFetched(QueueView queue, long sequence, boolean autoAck) {
+        RemoteQueueSession next = remote;
+        if (next == null) {
+            registerForFailover();
+            unackedGets.open(queue.id()).onDelivered(sequence, autoAck);
+        } else {
+            next.onAutoAckedByFormerLeader(queue, sequence);
+        }
     }
 
     @Override

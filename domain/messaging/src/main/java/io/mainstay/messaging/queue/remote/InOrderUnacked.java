@@ -21,13 +21,22 @@ final class InOrderUnacked {
         return inOrder.isEmpty() && fallback.isEmpty();
     }
 
-    void add(long sequence) {
+    private void add(long sequence) {
         boolean follows = inOrder.isEmpty() || sequence > last;
         if (follows && fallback.isEmpty()) {
             inOrder.addLong(sequence);
             last = sequence;
         } else {
             toClientUnacked().add(sequence);
+        }
+    }
+
+    /// See [ClientUnacked#onDelivered].
+    void onDelivered(long sequence, boolean autoAck) {
+        if (autoAck) {
+            fallback.recordAck(sequence, sequence);
+        } else {
+            add(sequence);
         }
     }
 

@@ -183,6 +183,8 @@ final class RemoteConsumer implements QueueConsumer {
     void onDelivered(Delivery delivery) {
         if (hasPosition()) {
             resumePoint = delivery.sequence() + 1;
+        } else if (spec.autoAck()) {
+            unacked.onDelivered(delivery.sequence(), true);
         }
         receivedCount++;
         buffered.add(delivery);

@@ -23,7 +23,6 @@ import io.mainstay.messaging.queue.leader.StreamReplicaSession;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +48,7 @@ final class RemoteQueueSession
     /// The consumers that received something in the current batch.
     private final Set<RemoteConsumer> notified = new LinkedHashSet<>();
 
-    /// The unacked `basic.get` messages, by queue. Event loop only.
-    private final Map<Long, ClientUnacked> unackedGets = new LinkedHashMap<>();
-
+    private final UnackedGets<ClientUnacked> unackedGets;
     private final RemoteCommitSender commitSender;
     private final CommitSequencer commits;
     private final int group;
@@ -64,6 +61,7 @@ final class RemoteQueueSession
         this.manager = manager;
         this.group = group;
         this.executor = executor;
+        this.unackedGets = new UnackedGets<>(manager::hasQueue, ClientUnacked::new);
         this.channel = new LeaderChannel(manager, group, executor, this);
         this.commitSender = new RemoteCommitSender(channel, manager::revision);
         this.commits = new CommitSequencer(commitSender, manager::nextId, this::onCommitted);
@@ -76,6 +74,12 @@ final class RemoteQueueSession
     /// Adopts `basic.get` messages that were fetched locally, before the channel was open.
     void adoptUnacked(long queue, ClientUnacked unacked) {
         unackedGets.put(queue, unacked);
+    }
+
+    /// Acks a message whose local `basic.get` completed after the failover.
+    void onAutoAckedByFormerLeader(QueueView queue, long sequence) {
+        unackedGets.open(queue.id()).add(sequence);
+        settleGot(queue, new long[] {sequence}, Settlement.ACK);
     }
 
     // --- requests -------------------------------------------------------------------------------
@@ -167,11 +171,7 @@ final class RemoteQueueSession
         if (delivery == null) {
             return new GetOutcome.Empty();
         }
-        if (!autoAck) {
-            unackedGets
-                    .computeIfAbsent(queue.id(), id -> new ClientUnacked())
-                    .add(delivery.sequence());
-        }
+        unackedGets.open(queue.id()).onDelivered(delivery.sequence(), autoAck);
         return new GetOutcome.Fetched(delivery, response.readyLeft());
     }
 

@@ -97,7 +97,7 @@ public final class QueueState {
     }
 
     /// Returns whether the message exists and is not settled.
-    boolean contains(long sequence) {
+    public boolean contains(long sequence) {
         PriorityLevel level = level(MessageSequence.priority(sequence));
         long number = MessageSequence.number(sequence);
         return level != null && number < level.tail && level.nextLive(number) == number;
