@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.FaultProxy;
 
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -40,6 +41,7 @@ class OpenWireDuplicateTest extends JmsTestBase {
     private static final Queue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
 
     @AutoClose private static EmbeddedNode node;
+    @AutoClose private static FaultProxy proxy;
 
     private final Queue queue = new ActiveMQQueue(name);
     private final List<MessageDispatch> dispatches = new CopyOnWriteArrayList<>();
@@ -51,13 +53,14 @@ class OpenWireDuplicateTest extends JmsTestBase {
     @BeforeAll
     static void start(@TempDir Path home) throws Exception {
         node = EmbeddedNode.start(home);
+        proxy = FaultProxy.open(node.port("openwire"));
     }
 
     @Override
     protected ConnectionFactory factory() {
         return new ActiveMQConnectionFactory(
-                "failover:(tcp://127.0.0.1:%d)?jms.alwaysSessionAsync=false&jms.watchTopicAdvisories=false"
-                        .formatted(node.port("openwire")));
+                "failover:(tcp://127.0.0.1:%d)?maxReconnectDelay=100&jms.alwaysSessionAsync=false&jms.watchTopicAdvisories=false"
+                        .formatted(proxy.port()));
     }
 
     @Test
@@ -110,18 +113,16 @@ class OpenWireDuplicateTest extends JmsTestBase {
                             dispatches.add(dispatch);
                         }
                     }
-
-                    @Override
-                    public void transportInterupted() {
-                        dispatchLate(reachesApplication);
-                    }
                 });
         send(session(), queue, "suppressed");
         Conditions.await("the delivery", DEADLINE, () -> dispatches.size() == 1);
+        proxy.refuseConnections();
         connection
                 .getTransport()
                 .narrow(FailoverTransport.class)
                 .handleTransportFailure(new IOException("reconnect"));
+        dispatchLate(reachesApplication);
+        proxy.acceptConnections();
         Conditions.await("the redelivery", DEADLINE, () -> dispatches.size() == 2);
         send(session(connection), queue, "next");
     }
