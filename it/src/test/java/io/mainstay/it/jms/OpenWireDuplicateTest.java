@@ -92,6 +92,14 @@ class OpenWireDuplicateTest extends JmsTestBase {
         assertQueueIsEmpty();
     }
 
+    @Test
+    void otherSessionDeadLettersASkippedMessageWhenItCloses() throws Exception {
+        suppressRedelivery(Session.AUTO_ACKNOWLEDGE, false);
+        connection.close();
+        expect(session().createConsumer(DEAD_LETTERS), "suppressed");
+        assertThat(browse(session().createBrowser(queue))).containsExactly("next");
+    }
+
     /// Makes the client reject the redelivery of "suppressed", and then sends "next".
     ///
     /// @param reachesApplication whether the application gets the first delivery
@@ -102,14 +110,18 @@ class OpenWireDuplicateTest extends JmsTestBase {
         Field buffer = ActiveMQMessageConsumer.class.getDeclaredField("unconsumedMessages");
         buffer.setAccessible(true);
         prefetchBuffer = (MessageDispatchChannel) buffer.get(consumer);
-        // Its open transaction is replayed on the new socket.
-        Session other = session(connection, Session.SESSION_TRANSACTED);
-        other.createProducer(queue).send(other.createTextMessage("uncommitted"));
+        // The client replays this transaction on the new socket, without naming its session.
+        Queue other = new ActiveMQQueue(name + ".other");
+        send(session(), other, "uncommitted");
+        expect(
+                session(connection, Session.SESSION_TRANSACTED).createConsumer(other),
+                "uncommitted");
         connection.addTransportListener(
                 new DefaultTransportListener() {
                     @Override
                     public void onCommand(Object command) {
-                        if (command instanceof MessageDispatch dispatch) {
+                        if (command instanceof MessageDispatch dispatch
+                                && queue.equals(dispatch.getDestination())) {
                             dispatches.add(dispatch);
                         }
                     }

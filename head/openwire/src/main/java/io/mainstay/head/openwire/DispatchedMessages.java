@@ -161,14 +161,14 @@ final class DispatchedMessages {
         return true;
     }
 
-    /// Removes the suspected duplicates that the application has skipped, given a later ack.
-    List<Entry> removeSkippedDuplicates(OpenWireMessageId acked) {
+    /// Removes the suspected duplicates before a dispatch, which the application has skipped.
+    List<Entry> removeSuspectedDuplicatesBefore(long dispatchNumber) {
         if (suspectedDuplicates.isEmpty()) {
             return List.of();
         }
         List<Entry> skipped =
                 suspectedDuplicates.stream()
-                        .filter(entry -> entry.dispatchNumber < acked.dispatchNumber())
+                        .filter(entry -> entry.dispatchNumber < dispatchNumber)
                         .toList();
         skipped.forEach(this::remove);
         return skipped;

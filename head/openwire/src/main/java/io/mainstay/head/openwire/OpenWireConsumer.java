@@ -62,6 +62,10 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private long browsedAndAcked;
     private boolean browsePaused;
     private boolean stopped;
+
+    /// Whether the consumer has acked in a transaction on this socket.
+    private boolean transacted;
+
     private long pullCount;
     private long pullTimeoutMs;
 
@@ -276,7 +280,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         } else if (ack.type() == AckType.DELIVERED || ack.type() == AckType.REDELIVERED) {
             messages.markReceivedUpTo(ack.last().dispatchNumber());
         } else if (isDuplicate(ack)
-                && transactions.isUsed()
+                && (transacted || transactions.mayBeOpenIn(info.id().session()))
                 && messages.holdSuspectedDuplicate(ack.last())) {
             context.socket()
                     .await(
@@ -297,6 +301,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             settle(ack);
             settleSkippedDuplicates(ack);
         } else {
+            transacted = true;
             settleIn(transactions.join(ack.transaction(), info.id()), ack);
             settleSkippedDuplicates(ack);
         }
@@ -324,15 +329,18 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         take(ack).forEach(entry -> source().settle(entry.tag(), false, settlementOf(ack, entry)));
     }
 
+    private void settleSkippedDuplicates(MessageAck later) {
+        // The client drops an expired message ahead of the application.
+        if (later.type() != AckType.EXPIRED) {
+            settleDuplicatesBefore(later.last().dispatchNumber());
+        }
+    }
+
     /// A transacted session cannot have processed such a message, or its commit would have removed
     /// it. It is therefore dispatched again.
-    private void settleSkippedDuplicates(MessageAck later) {
-        if (later.type() == AckType.EXPIRED) {
-            // The client drops an expired message ahead of the application.
-            return;
-        }
-        boolean transacted = later.transaction() != OpenWireRequest.NO_TRANSACTION;
-        for (DispatchedMessages.Entry entry : messages.removeSkippedDuplicates(later.last())) {
+    private void settleDuplicatesBefore(long dispatchNumber) {
+        for (DispatchedMessages.Entry entry :
+                messages.removeSuspectedDuplicatesBefore(dispatchNumber)) {
             source().settle(entry.tag(), false, transacted ? rename(entry) : dropDuplicate(entry));
         }
     }
@@ -421,6 +429,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         return closing.cancel()
                 .thenCompose(
                         _ -> {
+                            settleDuplicatesBefore(Long.MAX_VALUE);
                             messages.markReceivedUpTo(lastDelivered);
                             messages.received()
                                     .forEach(

@@ -43,22 +43,23 @@ final class OpenWireTransactions {
 
     private final OpenWireContext context;
     private final Map<Long, OpenTransaction> open = new HashMap<>();
-    private boolean used;
 
     OpenWireTransactions(OpenWireContext context) {
         this.context = context;
     }
 
-    /// Returns whether a transaction has begun on this socket. Clients do not report the
-    /// acknowledgement mode of a session.
-    boolean isUsed() {
-        return used;
+    /// Returns whether an open transaction may belong to a session. Clients report neither the
+    /// acknowledgement mode of a session, nor the session of a transaction before it sends or acks.
+    boolean mayBeOpenIn(long session) {
+        return open.values().stream()
+                .anyMatch(
+                        transaction ->
+                                transaction.session == null || transaction.session == session);
     }
 
     void begin(long id) throws ClientException {
         if (!open.containsKey(id)) {
             OpenWireRules.checkCount(open.size(), "open transactions");
-            used = true;
             open.put(
                     id,
                     new OpenTransaction(
