@@ -141,6 +141,9 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
                 unacked.onDelivered(delivery.sequence(), spec.autoAck());
             }
         }
+        if (from != delegate && delegate instanceof RemoteConsumer next) {
+            next.onAutoAckedByFormerLeader(delivery.sequence());
+        }
         credit--;
         if (from != delegate && spec.options().credited()) {
             setCredit(credit, onDrained);

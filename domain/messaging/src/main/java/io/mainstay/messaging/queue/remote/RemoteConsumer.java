@@ -191,6 +191,12 @@ final class RemoteConsumer implements QueueConsumer {
         forward();
     }
 
+    /// Acks a message that the former, local leader delivered after the failover.
+    void onAutoAckedByFormerLeader(long sequence) {
+        unacked.add(sequence);
+        settle(sequence, sequence, Settlement.ACK);
+    }
+
     void onDrained(long drain) {
         isDrainedAtLeader |= drain == creditEpoch;
         forward();
