@@ -8,6 +8,9 @@ import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.GroupContents;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Handles operator requests to remove a node, as planned by [NodeRemovalPlan]. See
@@ -20,9 +23,24 @@ record NodeRemovalHandler(
         GroupContents contents,
         int self) {
 
+    /// With the collection that follows, this stays below the CLI's default timeout.
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(4);
+
+    /// A node that is missing from the snapshot is removed without moving its replicas, so one that
+    /// is only busy gets time to respond first.
+    private CompletionStage<ClusterStatusSnapshot> collect(String name, boolean evacuate) {
+        Map<Integer, String> names = cluster.members().names();
+        if (!evacuate || names.size() <= 1) {
+            return collector.collect();
+        }
+        return CompletableFuture.completedFuture(name)
+                .thenApply(given -> ClusterAdminService.resolveNodeId(names, given))
+                .thenCompose(node -> collector.awaitResponse(node, RESPONSE_TIMEOUT))
+                .thenCompose(_ -> collector.collect());
+    }
+
     CompletionStage<RemovalJson> plan(String name, boolean evacuate) {
-        return collector
-                .collect()
+        return collect(name, evacuate)
                 .thenApply(
                         now -> {
                             int node = ClusterAdminService.resolveNodeId(now.names(), name);
@@ -44,8 +62,7 @@ record NodeRemovalHandler(
     }
 
     CompletionStage<RemovedNodeJson> remove(String name, boolean allowDataLoss, boolean evacuate) {
-        return collector
-                .collect()
+        return collect(name, evacuate)
                 .thenCompose(
                         now ->
                                 remove(

@@ -33,6 +33,8 @@ public final class ClusterStatusCollector {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final long RETRY_BACKOFF_MS = 100;
+
     /// The delay before a lagging replica is queried again. It doubles with each attempt.
     private static final long FIRST_RECHECK_MS = 50;
 
@@ -127,6 +129,37 @@ public final class ClusterStatusCollector {
         return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> recheck(first, lagging, caughtUp, 2 * delayMs))
                 .exceptionally(unreachable -> null);
+    }
+
+    /// Completes when a node responds, or after the timeout. Retries, because the link to a stalled
+    /// node closes and fails its calls.
+    public CompletableFuture<Void> awaitResponse(int node, Duration timeout) {
+        return retryUntilSuccess(() -> requestReport(node), timeout, worker);
+    }
+
+    static CompletableFuture<Void> retryUntilSuccess(
+            Supplier<CompletableFuture<?>> request, Duration timeout, Executor executor) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        attempt(
+                request,
+                CompletableFuture.delayedExecutor(
+                        RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, executor),
+                done);
+        return done.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void attempt(
+            Supplier<CompletableFuture<?>> request, Executor later, CompletableFuture<Void> done) {
+        var _ =
+                request.get()
+                        .whenComplete(
+                                (_, failure) -> {
+                                    if (failure == null) {
+                                        done.complete(null);
+                                    } else if (!done.isDone()) {
+                                        later.execute(() -> attempt(request, later, done));
+                                    }
+                                });
     }
 
     private CompletableFuture<NodeReport> requestReport(int node) {
