@@ -50,7 +50,8 @@ public final class ReservedPorts {
         }
     }
 
-    private static int reserve(int port) {
+    /// Reserves a port that someone else has chosen, or a free one for 0, and returns it.
+    public static int reserve(int port) {
         try {
             Socket socket = new Socket();
             socket.setReuseAddress(true);

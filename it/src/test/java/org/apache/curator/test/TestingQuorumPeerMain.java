@@ -3,6 +3,7 @@ package org.apache.curator.test;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.apache.zookeeper.KeeperException;
@@ -17,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,10 +38,13 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     /// The raft groups that have every node as a member: the meta group and eight service groups.
     private static final int CLUSTER_WIDE_GROUPS = 9;
 
-    private static final Pattern SERVER = Pattern.compile("server\\.\\d+");
+    private static final Pattern SERVER = Pattern.compile("server\\.(\\d+)");
 
     /// All started nodes by client port. Curator restarts a server through a new object.
     private static final Map<Integer, Started> STARTED = new HashMap<>();
+
+    /// The port for other nodes, by client port.
+    private static final Map<Integer, Integer> PEER_PORTS = new HashMap<>();
 
     private int port = -1;
 
@@ -66,15 +72,32 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
         }
     }
 
+    /// Returns the ports in the order of their servers' ids.
     private static List<Integer> clientPorts(Properties properties) {
-        List<Integer> ports = new ArrayList<>();
+        Map<Integer, Integer> ports = new TreeMap<>();
         for (String name : properties.stringPropertyNames()) {
-            if (SERVER.matcher(name).matches()) {
+            Matcher server = SERVER.matcher(name);
+            if (server.matches()) {
                 String address = properties.getProperty(name);
-                ports.add(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+                ports.put(
+                        Integer.parseInt(server.group(1)),
+                        Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
             }
         }
-        return ports;
+        return List.copyOf(ports.values());
+    }
+
+    /// Curator does not reserve its ports, so a node's other listeners could take them.
+    ///
+    /// The peer ports ascend, because Curator sorts the servers by them when it reads the
+    /// configuration. `testBasicGetConfig` does not wait for that, and fails if the order changes.
+    private static void reservePorts(List<Integer> ensemble) {
+        List<Integer> added =
+                ensemble.stream().filter(one -> !PEER_PORTS.containsKey(one)).toList();
+        added.forEach(ReservedPorts::reserve);
+        Iterator<Integer> peerPorts =
+                added.stream().map(_ -> ReservedPorts.reserve()).sorted().iterator();
+        added.forEach(clientPort -> PEER_PORTS.put(clientPort, peerPorts.next()));
     }
 
     private static List<Started> alive(Collection<Integer> ports) {
@@ -97,7 +120,8 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     private void startFirstTime(InstanceSpec spec, QuorumPeerConfig limits, List<Integer> ensemble)
             throws IOException, InterruptedException {
         Path home = spec.getDataDirectory().toPath().resolve("node");
-        String address = "127.0.0.1:" + spec.getQuorumPort();
+        reservePorts(ensemble);
+        String address = "127.0.0.1:" + PEER_PORTS.get(port);
         List<String> settings =
                 new ArrayList<>(
                         List.of(
