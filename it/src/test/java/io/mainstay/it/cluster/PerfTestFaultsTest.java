@@ -63,6 +63,10 @@ class PerfTestFaultsTest {
                                 "50",
                                 "--qos",
                                 "100",
+                                // All producers may be at the node that hangs. With the default
+                                // heartbeat, their confirms time out before they reconnect.
+                                "--heartbeat",
+                                "3",
                                 "--connection-recovery-interval",
                                 "1"),
                         directory.resolve("perf-test.log")));
