@@ -14,13 +14,18 @@ import java.util.function.Function;
 /// Creates a [RegisterLoad] on a configuration document for each protocol.
 final class DocumentLoads {
 
+    /// The history must see every attempt. One that the client repeats internally has no response,
+    /// and so may still take effect after the repeated one.
+    private static final String NO_RETRIES = "nacos.remote.client.grpc.retry.times=0";
+
     private DocumentLoads() {}
 
     static RegisterLoad nacos(LoadContext context) {
         RegisterLoad load = new RegisterLoad(context, "nacos-config");
         StockNacosClient client =
                 load.own(
-                        StockNacosClient.config(NacosClientVersion.V3, context.addresses("nacos")));
+                        StockNacosClient.config(
+                                NacosClientVersion.V3, context.addresses("nacos"), NO_RETRIES));
         load.writeWith(
                 (_, text) -> {
                     if (!client.publish("counter", "G", text)) {
