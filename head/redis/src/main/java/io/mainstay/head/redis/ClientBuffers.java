@@ -3,6 +3,7 @@ package io.mainstay.head.redis;
 import io.mainstay.head.redis.wire.ReplyEncoder;
 import io.mainstay.head.redis.wire.RequestDecoder;
 import io.mainstay.head.redis.wire.RespProtocolException;
+import io.mainstay.head.tcp.OutputBacklog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -89,7 +90,7 @@ final class ClientBuffers {
     }
 
     long unreadBytes() {
-        return channel.isActive() ? channel.bytesBeforeWritable() : 0;
+        return OutputBacklog.bytesOf(channel);
     }
 
     /// If this returns false, the channel reports a change of writability later.

@@ -62,7 +62,8 @@ final class BufferGuard extends ReadGate {
         if (!channel.isActive()) {
             return 0;
         }
-        long unread = Math.max(0, channel.bytesBeforeWritable() - connection.flowControlledBytes());
+        long unread =
+                Math.max(0, OutputBacklog.bytesOf(channel) - connection.flowControlledBytes());
         setPaused(context, unread > maxUnreadBytes);
         long bytes = unread + connection.incompleteInputBytes() + connection.queuedOutputBytes();
         if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {

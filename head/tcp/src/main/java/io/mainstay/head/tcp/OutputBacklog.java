@@ -1,0 +1,16 @@
+package io.mainstay.head.tcp;
+
+import io.netty.channel.Channel;
+
+/// Measures the output that a client has not read.
+public final class OutputBacklog {
+
+    private OutputBacklog() {}
+
+    /// Returns the bytes that must be sent before the channel is writable again; 0 once it is
+    /// closing. Netty reports `Long.MAX_VALUE` then, even while the channel is still active.
+    public static long bytesOf(Channel channel) {
+        long bytes = channel.bytesBeforeWritable();
+        return bytes == Long.MAX_VALUE ? 0 : bytes;
+    }
+}
