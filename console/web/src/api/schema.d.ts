@@ -534,6 +534,23 @@ export interface Memory {
   neededBytes: number;
   heapUsedBytes: number;
   heapMaxBytes: number;
+  state: MemoryUse;
+  /**
+   * The stores that share `state`, by name.
+   */
+  stores: {
+    [k: string]: MemoryUse;
+  };
+}
+/**
+ * The estimated heap of stored state.
+ */
+export interface MemoryUse {
+  usedBytes: number;
+  /**
+   * The size above which writes that add data are rejected.
+   */
+  limitBytes: number;
 }
 /**
  * The stats of a node's journal.

@@ -7,6 +7,7 @@ import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// A cluster of any size that grows by joins. Node `n1` has the raft id 1, and so on.
 public final class TestCluster<N extends TestNode> implements AutoCloseable {
@@ -63,6 +65,18 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
     public static TestCluster<NodeProcess> processes(Path home, int size, String... settings)
             throws Exception {
         return new TestCluster<>(home, size, NodeProcess::start, settings);
+    }
+
+    /// Like [#processes], with additional JVM flags, which are read at each join.
+    public static TestCluster<NodeProcess> processes(
+            Path home, int size, Supplier<List<String>> flags, String... settings)
+            throws Exception {
+        return new TestCluster<>(
+                home,
+                size,
+                (directory, all) ->
+                        NodeProcess.start(JavaProcess.sameJava(), flags.get(), directory, all),
+                settings);
     }
 
     public void growTo(int size) throws IOException, InterruptedException {

@@ -49,6 +49,7 @@ final class ClusterJoiner {
             String name,
             String own,
             String release,
+            long heapBytes,
             RaftGroupsConfig base,
             boolean replicas)
             throws IOException {
@@ -63,7 +64,7 @@ final class ClusterJoiner {
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
-        ByteBuffer request = new JoinRequest(token.secret(), member).encode();
+        ByteBuffer request = new JoinRequest(token.secret(), member, heapBytes).encode();
         try {
             JoinResponse response =
                     JoinResponse.decode(

@@ -3,6 +3,8 @@ package io.mainstay.kernel.cluster;
 import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.peer.CallKind;
@@ -30,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -59,6 +62,8 @@ public final class ClusterManager implements AutoCloseable {
     private final BootstrapEndpoint bootstrapEndpoint = new BootstrapEndpoint(machine);
     private final NodeKeyManager keys;
     private final CaManager caManager;
+    private final MemoryTree memory;
+    private volatile IntSupplier formatLevel = () -> FormatLevel.FIRST;
     private volatile String zone = "";
     private LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
@@ -80,8 +85,10 @@ public final class ClusterManager implements AutoCloseable {
             String name,
             String release,
             boolean peersEnabled,
-            PeerThreads threads)
+            PeerThreads threads,
+            MemoryTree memory)
             throws IOException {
+        this.memory = memory;
         this.peersEnabled = peersEnabled;
         this.platform = platform;
         this.name = name;
@@ -102,14 +109,17 @@ public final class ClusterManager implements AutoCloseable {
     /// @param name the node name that the operator configured; empty for none
     /// @param release the user-visible version of this program
     /// @param peersEnabled whether other nodes may be invited
+    /// @param memory is kept informed of the other nodes' heaps
     public static ClusterManager open(
             Platform platform,
             String name,
             String release,
             boolean peersEnabled,
-            PeerThreads threads)
+            PeerThreads threads,
+            MemoryTree memory)
             throws IOException {
-        ClusterManager cluster = new ClusterManager(platform, name, release, peersEnabled, threads);
+        ClusterManager cluster =
+                new ClusterManager(platform, name, release, peersEnabled, threads, memory);
         cluster.keys.load();
         return cluster;
     }
@@ -197,7 +207,8 @@ public final class ClusterManager implements AutoCloseable {
     private RaftGroupsConfig join(
             JoinTarget to, String own, RaftGroupsConfig base, boolean replicas) throws IOException {
         RaftGroupsConfig joined =
-                ClusterJoiner.join(platform, to, name, own, release, base, replicas);
+                ClusterJoiner.join(
+                        platform, to, name, own, release, memory.heapBytes(), base, replicas);
         addressBook = PeerAddressBook.read(platform.disk());
         keys.load();
         Check.that(keys.hasKeys(), "no keys after joining");
@@ -207,6 +218,11 @@ public final class ClusterManager implements AutoCloseable {
     /// Sets this node's failure zone. Call before [#onStarted].
     public void setZone(String name) {
         zone = name;
+    }
+
+    /// Sets the source of the cluster's format level. Call before [#onStarted].
+    public void setFormatLevel(IntSupplier source) {
+        formatLevel = source;
     }
 
     /// Returns the link to pass to [RaftGroups#open].
@@ -320,6 +336,7 @@ public final class ClusterManager implements AutoCloseable {
             reconciler = voterReconciler;
         }
         membershipCheck.tick(known.others());
+        memory.setSmallestPeerHeap(machine.members().smallestPeerHeapBytes(opened.nodeId()));
         // Renew even before the raft groups are served: peers reject a node whose certificate
         // expired while it was down.
         keys.renew(machine.members(), opened);
@@ -358,6 +375,7 @@ public final class ClusterManager implements AutoCloseable {
                         machine,
                         intent,
                         commands,
+                        memory,
                         platform.clock(),
                         this::runAsync,
                         seeds == null ? null : seeds.secret()));
@@ -376,9 +394,19 @@ public final class ClusterManager implements AutoCloseable {
     /// Compares with the stored member each time, because a concurrent change may overwrite it.
     private void publishListeners(int self) {
         ClusterMember known = machine.members().byNode().get(self);
-        if (known != null && !known.listeners().equals(clients) && publishing.isDone()) {
-            publishing = updateMember(self, member -> member.withListeners(clients));
+        long heapBytes = reportedHeapBytes();
+        if (known != null
+                && (!known.listeners().equals(clients) || known.heapBytes() != heapBytes)
+                && publishing.isDone()) {
+            publishing =
+                    updateMember(
+                            self, member -> member.withListeners(clients).withHeapBytes(heapBytes));
         }
+    }
+
+    /// Earlier releases would take the heap for a listener.
+    private long reportedHeapBytes() {
+        return formatLevel.getAsInt() >= FormatLevel.V0_4 ? memory.heapBytes() : 0;
     }
 
     /// Lets nodes that know the shared secret join. Retried every second until it succeeds.
@@ -417,16 +445,17 @@ public final class ClusterManager implements AutoCloseable {
                 .submit(
                         new MemberCommand.Started(
                                 new ClusterMember(
-                                        opened.nodeId(),
-                                        name(),
-                                        opened.directoryId(),
-                                        own,
-                                        known == null
-                                                ? clients
-                                                : known.clientsAfterRestart(clients),
-                                        zone,
-                                        release,
-                                        io.mainstay.kernel.group.FormatLevel.NEWEST)));
+                                                opened.nodeId(),
+                                                name(),
+                                                opened.directoryId(),
+                                                own,
+                                                known == null
+                                                        ? clients
+                                                        : known.clientsAfterRestart(clients),
+                                                zone,
+                                                release,
+                                                FormatLevel.NEWEST)
+                                        .withHeapBytes(reportedHeapBytes())));
     }
 
     /// Called on the apply thread when a member was added, removed or changed its address.

@@ -60,6 +60,9 @@ public record ClusterMember(
     /// The key in `clients` for the [ReplicaPreference], in lower case.
     private static final String REPLICAS_KEY = "copies";
 
+    /// The key in `clients` for the node's max heap in bytes, from format level 6.
+    private static final String HEAP_KEY = "heap";
+
     /// The operator's choice of whether a node hosts data replicas.
     public enum ReplicaPreference {
         /// No preference: the first nodes host them, or the nodes that replace those.
@@ -84,6 +87,15 @@ public record ClusterMember(
                 preference == ReplicaPreference.AS_USUAL
                         ? null
                         : preference.name().toLowerCase(Locale.ROOT));
+    }
+
+    /// Returns the max heap with which the node last started; 0 if it has not reported one.
+    public long heapBytes() {
+        return Long.parseLong(clients.getOrDefault(HEAP_KEY, "0"));
+    }
+
+    ClusterMember withHeapBytes(long bytes) {
+        return with(HEAP_KEY, bytes == 0 ? null : Long.toString(bytes));
     }
 
     /// Whether the node should lead nothing, because it will be stopped or replaced.
@@ -129,6 +141,7 @@ public record ClusterMember(
         listeners.remove(DRAINED_KEY);
         listeners.remove(LEADS_KEY);
         listeners.remove(REPLICAS_KEY);
+        listeners.remove(HEAP_KEY);
         return listeners;
     }
 

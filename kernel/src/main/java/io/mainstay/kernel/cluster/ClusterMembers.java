@@ -83,6 +83,16 @@ public record ClusterMembers(
         return byNode.values().stream().mapToInt(ClusterMember::level).min().orElse(0);
     }
 
+    /// Returns the smallest heap that a node other than `self` has reported, even if it is down now;
+    /// `Long.MAX_VALUE` if there is none.
+    long smallestPeerHeapBytes(int self) {
+        return byNode.values().stream()
+                .filter(member -> member.node() != self && member.heapBytes() > 0)
+                .mapToLong(ClusterMember::heapBytes)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     ClusterMembers with(ClusterMember member) {
         TreeMap<Integer, ClusterMember> all = new TreeMap<>(byNode);
         all.put(member.node(), member);

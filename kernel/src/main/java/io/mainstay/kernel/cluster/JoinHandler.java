@@ -1,5 +1,6 @@
 package io.mainstay.kernel.cluster;
 
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -40,6 +41,7 @@ final class JoinHandler {
     private final MembersMachine machine;
     private final Supplier<Optional<DataGroups>> intent;
     private final MemberCommandSubmitter commands;
+    private final MemoryTree memory;
     private final Clock clock;
     private final Executor executor;
     private final @Nullable SharedSecret secret;
@@ -51,6 +53,7 @@ final class JoinHandler {
             MembersMachine machine,
             Supplier<Optional<DataGroups>> intent,
             MemberCommandSubmitter commands,
+            MemoryTree memory,
             Clock clock,
             Executor executor,
             @Nullable SharedSecret secret) {
@@ -59,6 +62,7 @@ final class JoinHandler {
         this.machine = machine;
         this.intent = intent;
         this.commands = commands;
+        this.memory = memory;
         this.clock = clock;
         this.executor = executor;
     }
@@ -75,7 +79,21 @@ final class JoinHandler {
         byte[] token = join.token();
         ClusterMember member = join.member();
         SharedSecret shared = secret;
-        return (shared != null && MessageDigest.isEqual(token, shared.token())
+        boolean knowsSecret = shared != null && MessageDigest.isEqual(token, shared.token());
+        long neededBytes = memory.heapBytesToJoin();
+        if (join.heapBytes() > 0
+                && join.heapBytes() < neededBytes
+                // The size of the state is not for untrusted clients.
+                && (knowsSecret
+                        || machine.members().invitations().containsKey(JoinToken.hash(token)))) {
+            return CompletableFuture.failedFuture(
+                    new IOException(
+                            "Its heap of %d MiB is too small for the cluster's stored state, which needs %d MiB. Give it the heap of the other nodes."
+                                    .formatted(
+                                            join.heapBytes() >> 20,
+                                            Math.ceilDiv(neededBytes, 1 << 20))));
+        }
+        return (knowsSecret
                         ? inviteAndJoin(member)
                         : commands.submit(new MemberCommand.Join(JoinToken.hash(token), member)))
                 .thenComposeAsync(

@@ -52,6 +52,7 @@ class ClusterJoinerTest {
                                             "two",
                                             "127.0.0.1:1",
                                             "test",
+                                            0,
                                             RaftGroupsConfig.DEFAULT,
                                             true))
                     .hasMessageContaining("final rejection");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
@@ -69,7 +70,8 @@ class ClusterManagerTest {
         SegmentedJournal journal =
                 SegmentedJournal.open(new JournalConfig(SEGMENT_BYTES, 0), platform);
         ClusterManager cluster =
-                ClusterManager.open(platform, name, "0", true, PeerThreads.of(2, 2));
+                ClusterManager.open(
+                        platform, name, "0", true, PeerThreads.of(2, 2), MemoryTree.ofJvm(0));
         RaftGroupsConfig config =
                 cluster.join(
                         to,

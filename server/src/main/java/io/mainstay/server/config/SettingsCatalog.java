@@ -301,6 +301,14 @@ public final class SettingsCatalog {
                         "Size of one journal segment, a multiple of 4 KiB; fixed at the first start and reused by later starts."));
         to.add(
                 Setting.number(
+                        "memory.state-bytes",
+                        "0",
+                        "bytes",
+                        0,
+                        1024 * GIB,
+                        "Heap for the stored state of all features together, such as instances, documents, keys and znodes. 0 means 40 % of the smallest heap in the cluster. Use the same value on all nodes."));
+        to.add(
+                Setting.number(
                         "disk.watermark-bytes",
                         "256MiB",
                         "bytes",

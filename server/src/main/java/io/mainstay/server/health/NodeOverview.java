@@ -3,7 +3,6 @@ package io.mainstay.server.health;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.head.base.status.HealthJson;
 import io.mainstay.head.base.status.JournalJson;
-import io.mainstay.head.base.status.MemoryJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
 import io.mainstay.head.base.status.RaftGroupJson;
 import io.mainstay.kernel.domain.Domain;
@@ -16,7 +15,6 @@ import io.mainstay.platform.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Builds the overview response of the admin API.
@@ -29,13 +27,12 @@ public final class NodeOverview {
     private final List<Domain> domains;
     private final Supplier<Map<String, String>> addresses;
     private final Supplier<HealthJson> health;
-    private final LongSupplier liveBytes;
+    private final MemoryMonitor memory;
     private final Clock clock;
     private final long startedNanos;
 
     /// @param addresses the URL of each listener, by name
     /// @param health see [NodeHealth]
-    /// @param liveBytes the memory in use excluding garbage, as recorded in the history
     public NodeOverview(
             String nodeId,
             BuildInfo build,
@@ -44,14 +41,14 @@ public final class NodeOverview {
             List<Domain> domains,
             Supplier<Map<String, String>> addresses,
             Supplier<HealthJson> health,
-            LongSupplier liveBytes,
+            MemoryMonitor memory,
             Clock clock) {
         this.nodeId = nodeId;
         this.build = build;
         this.groups = groups;
         this.journal = journal;
         this.health = health;
-        this.liveBytes = liveBytes;
+        this.memory = memory;
         this.domains = domains;
         this.addresses = addresses;
         this.clock = clock;
@@ -63,7 +60,6 @@ public final class NodeOverview {
     }
 
     NodeSummaryJson summary() {
-        Runtime runtime = Runtime.getRuntime();
         return new NodeSummaryJson(
                 nodeId,
                 build.version(),
@@ -71,10 +67,7 @@ public final class NodeOverview {
                 (clock.nanoTime() - startedNanos) / 1_000_000,
                 addresses.get(),
                 health.get(),
-                new MemoryJson(
-                        liveBytes.getAsLong(),
-                        runtime.totalMemory() - runtime.freeMemory(),
-                        runtime.maxMemory()),
+                memory.toJson(),
                 toJson(journal.stats()),
                 groups.hosted().stream().map(group -> toJson(group.status())).toList());
     }

@@ -4,6 +4,7 @@ import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.backup.CommitGate;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -156,6 +157,8 @@ public record NodeCore(
                                 config.journal().segmentBytes(), config.journal().watermarkBytes()),
                         platform);
         parts.add(journal);
+        MemoryTree memory = MemoryTree.ofJvm(config.values().number("memory.state-bytes"));
+        services.register(MemoryTree.class, memory);
         ClusterManager cluster =
                 ClusterManager.open(
                         platform,
@@ -164,7 +167,8 @@ public record NodeCore(
                         config.values().isOn("peer.enabled"),
                         PeerThreads.of(
                                 config.values().intValue("threads.data-shards"),
-                                config.values().intValue("threads.peer-links")));
+                                config.values().intValue("threads.peer-links")),
+                        memory);
         parts.add(cluster);
         cluster.setZone(config.values().text("cluster.zone"));
         cluster.link()
@@ -194,6 +198,7 @@ public record NodeCore(
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
         services.register(DataGroupsMachine.class, dataGroups);
         cluster.machine().setDataGroups(dataGroups::applied);
+        cluster.setFormatLevel(() -> placement.placement().level());
         cluster.setPlacementIntent(
                 () ->
                         placement.placement().level() >= FormatLevel.V0_3

@@ -6,6 +6,7 @@ import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.ClusterListeners;
@@ -56,6 +57,7 @@ import io.mainstay.server.health.GroupContents;
 import io.mainstay.server.health.HistorySampler;
 import io.mainstay.server.health.JvmMemoryProbe;
 import io.mainstay.server.health.MemoryAlarm;
+import io.mainstay.server.health.MemoryMonitor;
 import io.mainstay.server.health.NodeCapacity;
 import io.mainstay.server.health.NodeHealth;
 import io.mainstay.server.health.NodeMetrics;
@@ -201,6 +203,9 @@ public final class ServerNode implements StartedNode {
                         core.platform().threads());
         parts.add(alarm);
         metrics.registerAlarm(alarm);
+        MemoryMonitor memory =
+                new MemoryMonitor(core.services().get(MemoryTree.class), alarm.memory()::usedBytes);
+        memory.register(metrics, core.services().get(HealthChecks.class));
         VitalsMonitor vitals = startVitalsMonitor(core, alarm);
         NodeServices services = core.services();
         ReplicationMonitor replication =
@@ -265,7 +270,7 @@ public final class ServerNode implements StartedNode {
                         core.domains(),
                         this::addresses,
                         health::report,
-                        alarm.memory()::usedBytes,
+                        memory,
                         core.platform().clock());
         services.register(PublishAlarm.class, alarm);
         startController(config, core, collector);

@@ -287,7 +287,7 @@ final class MachineCatalog {
                                     () -> new KeyspaceMachine(1 << 20),
                                     KeyspaceCommand.class,
                                     KeyspaceCommandCodec::encode,
-                                    _ -> KeyspaceCommandCodec.LEVEL)
+                                    KeyspaceCommandCodec::levelOf)
                             .withExamples(KeyspaceInternals.EXAMPLES),
                     GoldenMachine.of(
                             SigningKeyMachine::new,

@@ -6,6 +6,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.configuration.api.DocumentOutcome;
@@ -45,7 +46,7 @@ public final class ConfigurationDomain implements Domain {
                     "bytes",
                     0,
                     1L << 40,
-                    "Max size of the current versions of all documents, counted as their content plus about 700 bytes each. Above it, writes that add data are rejected. 0 means a quarter of the heap.");
+                    "Max size of the current versions of all documents, counted as their content plus about 700 bytes each. Above it, writes that add data are rejected. 0 means a quarter of the smallest heap. Other stored state can lower it; see memory.state-bytes.");
     private static final Setting HISTORY_BYTES =
             Setting.number(
                     "documents.history-bytes",
@@ -53,7 +54,7 @@ public final class ConfigurationDomain implements Domain {
                     "bytes",
                     0,
                     1L << 40,
-                    "Max size of the past versions of all documents. Above it, those that were replaced first are dropped. 0 means a sixteenth of the heap.");
+                    "Max size of the past versions of all documents. Above it, those that were replaced first are dropped. 0 means a sixteenth of the smallest heap.");
     private static final Setting HISTORY_VERSIONS =
             Setting.number(
                     "documents.history-versions",
@@ -122,23 +123,20 @@ public final class ConfigurationDomain implements Domain {
 
     private DocumentService.Policy policy() {
         SettingValues values = context.settings();
-        long heap = Runtime.getRuntime().maxMemory();
-        return new DocumentService.Policy(
+        MemoryTree memory = context.services().get(MemoryTree.class);
+        var configured =
                 new StorageBounds(
-                        bytesOr(MAX_BYTES, heap / 4),
-                        bytesOr(HISTORY_BYTES, heap / 16),
+                        values.number(MAX_BYTES.key()),
+                        values.number(HISTORY_BYTES.key()),
                         values.intValue(HISTORY_VERSIONS.key()),
-                        Map.of()),
-                heap / 8,
+                        Map.of());
+        return new DocumentService.Policy(
+                new DocumentMemory(memory, machine::view, configured)::bounds,
+                memory.heapBytes() / 8,
                 context.services()
                         .get(NamespaceQuota.Lookup.class)
                         .of(Quota.DOCUMENTS.externalName()),
                 new DocumentPermissions(values.list(APPLICATION_GROUPS.key())));
-    }
-
-    private long bytesOr(Setting setting, long automatic) {
-        long configured = context.settings().number(setting.key());
-        return configured == 0 ? automatic : configured;
     }
 
     private boolean isFinalized() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The metrics and the health check of documents. Thread-safe.
@@ -18,13 +19,14 @@ final class DocumentMonitor {
 
     private final Supplier<DocumentView> views;
     private final DocumentListenerTable listeners;
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
     private final LongAdder reads = new LongAdder();
     private final LongAdder staleReads = new LongAdder();
     private final LongAdder writes = new LongAdder();
     private final LongAdder failedWrites = new LongAdder();
 
-    DocumentMonitor(Supplier<DocumentView> views, DocumentListenerTable listeners, long maxBytes) {
+    DocumentMonitor(
+            Supplier<DocumentView> views, DocumentListenerTable listeners, LongSupplier maxBytes) {
         this.views = views;
         this.listeners = listeners;
         this.maxBytes = maxBytes;
@@ -50,7 +52,7 @@ final class DocumentMonitor {
                 "Documents are near their size limit, above which writes that add data are rejected",
                 "Delete unused documents ('mainstay document list' lists them), or raise documents.max-bytes and the heap.",
                 () -> {
-                    long percent = 100 * views.get().bytes() / maxBytes;
+                    long percent = 100 * views.get().bytes() / maxBytes.getAsLong();
                     return percent < WARNING_PERCENT ? List.of() : List.of(percent + " % used");
                 });
     }
@@ -70,7 +72,7 @@ final class DocumentMonitor {
                                 "mainstay.documents.limit",
                                 "Max estimated heap of the current versions of documents")
                         .withUnit("bytes"),
-                () -> maxBytes);
+                maxBytes::getAsLong);
         meters.gauge(
                 Metric.of(
                                 "mainstay.documents.history.size",

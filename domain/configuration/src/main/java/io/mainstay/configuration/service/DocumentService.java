@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /// Implements [Documents] on this node's replica of the state machine.
 final class DocumentService implements Documents {
@@ -55,7 +56,7 @@ final class DocumentService implements Documents {
 
     /// @param listenerBytes for the estimated heap of this node's listeners
     record Policy(
-            StorageBounds bounds,
+            Supplier<StorageBounds> bounds,
             long listenerBytes,
             NamespaceQuota quota,
             DocumentPermissions permissions) {}
@@ -81,7 +82,9 @@ final class DocumentService implements Documents {
         listeners =
                 new DocumentListenerTable(machine::view, barrier::isInSync, policy.listenerBytes());
         reporter = new ListenerReporter(listeners, machine::view, cluster);
-        monitor = new DocumentMonitor(machine::view, listeners, policy.bounds().maxBytes());
+        monitor =
+                new DocumentMonitor(
+                        machine::view, listeners, () -> policy.bounds().get().maxBytes());
         machine.observe(listeners::onPublished);
     }
 
@@ -158,7 +161,7 @@ final class DocumentService implements Documents {
             Precondition precondition,
             DocumentAuthor author,
             Consumer<DocumentOutcome> done) {
-        write(new Remove(key, precondition, author, policy.bounds()), done);
+        write(new Remove(key, precondition, author, policy.bounds().get()), done);
     }
 
     @Override
@@ -177,7 +180,7 @@ final class DocumentService implements Documents {
             String grayName,
             DocumentAuthor author,
             Consumer<DocumentOutcome> done) {
-        write(new EndGray(key, grayName, author, policy.bounds()), done);
+        write(new EndGray(key, grayName, author, policy.bounds().get()), done);
     }
 
     @Override
@@ -187,7 +190,7 @@ final class DocumentService implements Documents {
             Precondition precondition,
             DocumentAuthor author,
             Consumer<DocumentOutcome> done) {
-        write(new PromoteGray(key, grayName, precondition, author, policy.bounds()), done);
+        write(new PromoteGray(key, grayName, precondition, author, policy.bounds().get()), done);
     }
 
     @Override
@@ -219,7 +222,7 @@ final class DocumentService implements Documents {
                 quotas.put(key.namespace(), limit);
             }
         }
-        return policy.bounds().withQuotas(quotas);
+        return policy.bounds().get().withQuotas(quotas);
     }
 
     void write(DocumentCommand command, Consumer<DocumentOutcome> done) {

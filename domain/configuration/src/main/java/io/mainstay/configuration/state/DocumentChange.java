@@ -178,7 +178,7 @@ record DocumentChange(
         }
         long total = table.view().bytes() + growth;
         return growth > 0 && total > bounds.maxBytes()
-                ? "Write rejected: documents would take %d bytes, above documents.max-bytes (%d)"
+                ? "Write rejected: documents would take %d bytes, above the %d that documents.max-bytes and memory.state-bytes allow"
                         .formatted(total, bounds.maxBytes())
                 : null;
     }

@@ -1,6 +1,7 @@
 package io.mainstay.configuration.state;
 
 import io.mainstay.common.PersistentMap;
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.NamespaceTitle;
@@ -26,9 +27,19 @@ final class DocumentTable {
     private long revision;
     private long bytes;
     private long historyBytes;
+    private long currentPaddingBytes;
+    private long historyPaddingBytes;
 
     DocumentView view() {
-        return new DocumentView(revision, entries, titles, counts, bytes, historyBytes, true);
+        return new DocumentView(
+                revision,
+                entries,
+                titles,
+                counts,
+                bytes,
+                historyBytes,
+                new DocumentView.Padding(currentPaddingBytes, historyPaddingBytes),
+                true);
     }
 
     DocumentEntry entry(DocumentKey key) {
@@ -53,13 +64,13 @@ final class DocumentTable {
         List<Retired> past = new ArrayList<>(before.past());
         Document replaced = before.inSlot(DocumentEntry.slotOf(version.gray()));
         if (replaced != null) {
-            bytes -= DocumentSize.of(replaced);
+            countCurrent(replaced, -1);
             past.add(retire(replaced));
         }
         if (version.operation() == Document.Operation.REMOVE) {
             past.add(retire(version));
         } else {
-            bytes += DocumentSize.of(version);
+            countCurrent(version, 1);
         }
         while (past.size() > bounds.historyVersions()) {
             untrack(past.removeFirst());
@@ -72,7 +83,7 @@ final class DocumentTable {
 
     /// Adds an entry of a snapshot.
     void load(DocumentEntry entry) {
-        entry.current().forEach(version -> bytes += DocumentSize.of(version));
+        entry.current().forEach(version -> countCurrent(version, 1));
         entry.past().forEach(this::track);
         replace(DocumentEntry.empty(entry.key()), entry);
     }
@@ -93,6 +104,15 @@ final class DocumentTable {
         return hadTitle || !retired.isEmpty();
     }
 
+    private void countCurrent(Document version, int sign) {
+        bytes += sign * DocumentSize.of(version);
+        currentPaddingBytes += sign * paddingOf(version);
+    }
+
+    private static long paddingOf(Document version) {
+        return HeapSize.paddingOf(version.content().size());
+    }
+
     private Retired retire(Document version) {
         Retired retired =
                 new Retired(retirements.isEmpty() ? 1 : retirements.lastKey() + 1, version);
@@ -103,11 +123,13 @@ final class DocumentTable {
     private void track(Retired retired) {
         retirements.put(retired.sequence(), retired.version().key());
         historyBytes += DocumentSize.of(retired.version());
+        historyPaddingBytes += paddingOf(retired.version());
     }
 
     private void untrack(Retired retired) {
         retirements.remove(retired.sequence());
         historyBytes -= DocumentSize.of(retired.version());
+        historyPaddingBytes -= paddingOf(retired.version());
     }
 
     private void evictOldest(DocumentEntry entry) {

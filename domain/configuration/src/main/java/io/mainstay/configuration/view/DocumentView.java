@@ -20,6 +20,7 @@ import java.util.TreeMap;
 /// @param countByNamespace has only namespaces with documents
 /// @param bytes the estimated heap of the current versions
 /// @param historyBytes the estimated heap of the past versions
+/// @param padding the heap that large versions take beyond those estimates on this node
 public record DocumentView(
         long revision,
         PersistentMap<DocumentKey, DocumentEntry> entries,
@@ -27,13 +28,24 @@ public record DocumentView(
         PersistentMap<String, Integer> countByNamespace,
         long bytes,
         long historyBytes,
+        Padding padding,
         boolean isCurrent)
         implements DocumentReader {
+
+    /// See [io.mainstay.common.memory.HeapSize#paddingOf].
+    public record Padding(long currentBytes, long historyBytes) {}
 
     /// Returns this view for a read that no majority has confirmed.
     public DocumentView unconfirmed() {
         return new DocumentView(
-                revision, entries, titleByNamespace, countByNamespace, bytes, historyBytes, false);
+                revision,
+                entries,
+                titleByNamespace,
+                countByNamespace,
+                bytes,
+                historyBytes,
+                padding,
+                false);
     }
 
     /// Returns an empty entry for an unknown key.

@@ -169,7 +169,7 @@ final class DocumentWorkload implements SimWorkload {
                             new DocumentService.Cluster(
                                     new PeerRpc(network.link(host)), () -> true, Integer::toString),
                             new DocumentService.Policy(
-                                    new StorageBounds(1 << 20, 8_000, 3, Map.of()),
+                                    () -> new StorageBounds(1 << 20, 8_000, 3, Map.of()),
                                     1 << 20,
                                     NamespaceQuota.Lookup.NONE.of(""),
                                     new DocumentPermissions(List.of())));

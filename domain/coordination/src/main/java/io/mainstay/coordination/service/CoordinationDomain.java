@@ -6,6 +6,9 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -17,6 +20,7 @@ import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.EnsembleMembers.EnsembleMember;
 import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.TreeQuorums;
+import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -57,11 +61,13 @@ public final class CoordinationDomain implements Domain {
     private static final int RESTORE_TIMEOUT_MINUTES = 5;
 
     private final DomainContext context;
+    private final StoreMemory memory;
     private final TreeMap<Integer, TreeRuntime> trees = new TreeMap<>();
     private Threads.@Nullable Handle ticker;
 
     private CoordinationDomain(DomainContext context) {
         this.context = context;
+        this.memory = context.services().get(MemoryTree.class).store(StoreKind.ZNODES);
     }
 
     public static DomainFactory factory() {
@@ -119,7 +125,7 @@ public final class CoordinationDomain implements Domain {
                         "bytes",
                         0,
                         1L << 40,
-                        "Max size of all znodes, counted as their data plus 100 bytes each. Above it, writes that grow a tree are rejected. 0 means a third of the heap; startup needs twice this size."),
+                        "Max estimated heap of all znodes, with their names and ACLs. Above it, writes that grow a tree are rejected. 0 means a third of the smallest heap. Other stored state can lower it; see memory.state-bytes."),
                 Setting.number(
                         CONTAINER_SWEEP,
                         Integer.toString(usual.containerSweepMs()),
@@ -161,14 +167,19 @@ public final class CoordinationDomain implements Domain {
                         .find(PeerRpc.class)
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
         NamespaceQuota.Lookup quotas = context.services().get(NamespaceQuota.Lookup.class);
-        TreeMemoryLimit memory = new TreeMemoryLimit(maxTreeBytes(), this::treeBytes);
+        CoordinationMachine[] machines =
+                trees.values().stream()
+                        .map(tree -> tree.machine)
+                        .toArray(CoordinationMachine[]::new);
+        memory.configure(values.number(MAX_TREE));
+        memory.measureWith(() -> heapBytes(machines));
         for (TreeRuntime tree : trees.values()) {
             tree.start(
                     context.platform(),
                     groups.group(GroupKind.SERVICES.id(tree.number)),
                     rpc,
                     limits,
-                    memory,
+                    new TreeMemoryLimit(memory),
                     quotas);
         }
         ticker =
@@ -192,16 +203,11 @@ public final class CoordinationDomain implements Domain {
                                 isHeldWithToken(usual.in(namespace).locks(), lock, token));
     }
 
-    private long maxTreeBytes() {
-        long configured = context.settings().number(MAX_TREE);
-        return configured == 0 ? Runtime.getRuntime().maxMemory() / 3 : configured;
-    }
-
-    /// Uses a plain loop, because every write that grows a tree calls this.
-    private long treeBytes() {
+    /// Uses a plain loop, because every write that grows a store calls this.
+    private static long heapBytes(CoordinationMachine[] machines) {
         long bytes = 0;
-        for (TreeRuntime tree : trees.values()) {
-            bytes += TreeMemoryLimit.bytes(tree.machine);
+        for (CoordinationMachine machine : machines) {
+            bytes += machine.heapBytes();
         }
         return bytes;
     }
@@ -277,7 +283,7 @@ public final class CoordinationDomain implements Domain {
     }
 
     private List<String> usageNearLimit() {
-        long percent = 100 * treeBytes() / maxTreeBytes();
+        long percent = 100 * memory.usedBytes() / memory.limitBytes();
         return percent < 90 ? List.of() : List.of(percent + " % used");
     }
 
@@ -296,11 +302,11 @@ public final class CoordinationDomain implements Domain {
         meters.gauge(
                 Metric.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
                         .withUnit("bytes"),
-                this::treeBytes);
+                memory::usedBytes);
         meters.gauge(
                 Metric.of("mainstay.coordination.tree.limit", "Max estimated heap of all znodes")
                         .withUnit("bytes"),
-                this::maxTreeBytes);
+                memory::limitBytes);
         meters.gauge(
                 Metric.of("mainstay.coordination.sessions", "Open coordination sessions"),
                 () -> sum(tree -> tree.machine.sessions().size()));

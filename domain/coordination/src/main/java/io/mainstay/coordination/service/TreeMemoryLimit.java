@@ -1,44 +1,28 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeSize;
 import io.mainstay.coordination.tree.ZnodeTree;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
-/// Bounds the heap that the trees of a node take. Thread-safe.
-///
-/// A start holds a tree and its snapshot in the heap at once, so a tree that fills the heap would
-/// stop the node for good. The node that receives a write checks it before it is proposed: heaps
-/// differ between nodes, so the state machine cannot. Sizes are estimates.
+/// Charges the growth of znode writes to the memory of all trees. Thread-safe.
 public final class TreeMemoryLimit {
 
-    /// The heap that a znode with a short name takes beside its data.
-    private static final int ZNODE_BYTES = 100;
-
-    /// A snapshot is loaded into one buffer, which holds less than 2 GiB.
+    /// Keeps the snapshot of a tree below 2 GiB.
     private static final long MAX_ONE_TREE_BYTES = 1_792L << 20;
 
-    private final long maxBytes;
-    private final LongSupplier usedBytes;
+    private final StoreMemory memory;
 
-    /// The growth of writes that are admitted but not applied yet.
-    private final AtomicLong pendingBytes = new AtomicLong();
-
-    /// @param usedBytes the sum of [#bytes] over all trees
-    public TreeMemoryLimit(long maxBytes, LongSupplier usedBytes) {
-        this.maxBytes = maxBytes;
-        this.usedBytes = usedBytes;
-    }
-
-    static long bytes(CoordinationMachine tree) {
-        return tree.dataBytes() + tree.znodeCount() * ZNODE_BYTES;
+    public TreeMemoryLimit(StoreMemory memory) {
+        this.memory = memory;
     }
 
     /// Returns the number of bytes by which the changes would grow the tree. Deletions are not
@@ -46,51 +30,60 @@ public final class TreeMemoryLimit {
     static long growth(ZnodeTree tree, List<ZnodeChange> changes) {
         long bytes = 0;
         for (ZnodeChange change : changes) {
-            if (change instanceof ZnodeChange.Create create) {
-                Znode existing = create.mode().isSequential() ? null : tree.find(create.path());
-                bytes += growth(existing, create.data());
-            } else if (change instanceof ZnodeChange.SetData set) {
-                bytes += growth(tree.find(set.path()), set.data());
-            }
+            bytes +=
+                    switch (change) {
+                        case ZnodeChange.Create create when create.mode().isSequential() ->
+                                ZnodeSize.ofNew(create.path(), create.data(), create.acl());
+                        case ZnodeChange.Create create ->
+                                growthOfPut(tree, create.path(), create.data(), create.acl());
+                        case ZnodeChange.SetData set ->
+                                growthOfData(tree.find(set.path()), set.data());
+                        case ZnodeChange.SetAcl set ->
+                                growthOfAcl(tree.find(set.path()), set.acl());
+                        case ZnodeChange.Delete _, ZnodeChange.CheckVersion _ -> 0;
+                    };
         }
         return bytes;
     }
 
     static long growthOfImport(ZnodeTree tree, List<ImportedZnode> znodes) {
-        return znodes.stream().mapToLong(one -> growth(tree.find(one.path()), one.data())).sum();
+        return znodes.stream()
+                .mapToLong(one -> growthOfPut(tree, one.path(), one.data(), one.acl()))
+                .sum();
     }
 
-    private static long growth(@Nullable Znode existing, byte @Nullable [] data) {
-        long length = data == null ? 0 : data.length;
+    private static long growthOfPut(
+            ZnodeTree tree, String path, byte @Nullable [] data, List<Acl> acl) {
+        Znode existing = tree.find(path);
         return existing == null
-                ? ZNODE_BYTES + length
-                : Math.max(0, length - existing.dataLength());
+                ? ZnodeSize.ofNew(path, data, acl)
+                : growthOfData(existing, data) + growthOfAcl(existing, acl);
+    }
+
+    /// A znode that does not exist may be created by a write in flight.
+    private static long growthOfData(@Nullable Znode existing, byte @Nullable [] data) {
+        return existing == null
+                ? ZnodeSize.ofNew("", data, List.of())
+                : ZnodeSize.growth(existing, data);
+    }
+
+    private static long growthOfAcl(@Nullable Znode existing, List<Acl> acl) {
+        long before = existing == null ? 0 : ZnodeSize.ofAcl(existing.acl().entries());
+        return Math.max(0, ZnodeSize.ofAcl(acl) - before);
     }
 
     /// Reserves memory for a write until [#release] is called.
     ///
     /// @return an error message if a limit would be exceeded, or `null` on success
     @Nullable String reserve(CoordinationMachine tree, long growth) {
-        if (growth == 0) {
-            return null;
-        }
-        long pending = pendingBytes.addAndGet(growth);
-        long totalBytes = usedBytes.getAsLong() + pending;
-        long treeBytes = bytes(tree) + pending;
-        if (totalBytes <= maxBytes && treeBytes <= MAX_ONE_TREE_BYTES) {
-            return null;
-        }
-        release(growth);
-        return totalBytes > maxBytes
-                ? "znodes would take %,d bytes, above coordination.max-tree-bytes (%,d): delete znodes, or give the node a larger heap"
-                        .formatted(totalBytes, maxBytes)
+        long treeBytes = tree.heapBytes() + memory.reservedBytes() + growth;
+        return growth == 0 || treeBytes <= MAX_ONE_TREE_BYTES
+                ? memory.reserve(growth)
                 : "the tree would take %,d bytes, above the max of one tree (%,d): delete znodes"
                         .formatted(treeBytes, MAX_ONE_TREE_BYTES);
     }
 
     void release(long growth) {
-        if (growth != 0) {
-            pendingBytes.addAndGet(-growth);
-        }
+        memory.release(growth);
     }
 }

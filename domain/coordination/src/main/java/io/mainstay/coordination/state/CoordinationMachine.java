@@ -95,6 +95,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     private final Set<NamespaceState> changedNamespaces = new LinkedHashSet<>();
     private final AtomicLong publishedZnodes = new AtomicLong(ZnodeTree.SYSTEM_ZNODES);
     private final AtomicLong publishedDataBytes = new AtomicLong();
+    private final AtomicLong publishedHeapBytes = new AtomicLong();
 
     /// @param listener receives every published tree
     public CoordinationMachine(TreeListener listener) {
@@ -461,6 +462,11 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return publishedDataBytes.get();
     }
 
+    /// Returns the estimated heap of the znodes in all namespaces, as last published.
+    public long heapBytes() {
+        return publishedHeapBytes.get();
+    }
+
     /// Returns the session, or `null` if it does not exist.
     public @Nullable SessionView session(long id) {
         return publishedSessions.get(id);
@@ -504,6 +510,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         ZnodeTree before = state.publishedTree();
         publishedZnodes.addAndGet(state.tree.count() - before.count());
         publishedDataBytes.addAndGet(state.tree.dataBytes() - before.dataBytes());
+        publishedHeapBytes.addAndGet(state.tree.heapBytes() - before.heapBytes());
         state.publish();
     }
 

@@ -35,6 +35,7 @@ public final class TreeBuilder {
 
     private long count;
     private long dataBytes;
+    private long heapBytes;
     private long digest;
 
     /// Adds a znode and returns its path.
@@ -53,6 +54,7 @@ public final class TreeBuilder {
         stack.add(new OpenZnode(lastPath.length(), node));
         count++;
         dataBytes += node.dataLength();
+        heapBytes += ZnodeSize.of(path, node);
         digest += ZnodeDigest.of(path, node);
         return path;
     }
@@ -80,6 +82,7 @@ public final class TreeBuilder {
     public ZnodeTree build(long zxid) {
         Check.that(count > 0, "The tree has no root");
         completeFrom(1);
-        return new ZnodeTree(stack.getFirst().complete(), zxid, count, dataBytes, digest);
+        return new ZnodeTree(
+                stack.getFirst().complete(), zxid, count, dataBytes, heapBytes, digest);
     }
 }

@@ -21,6 +21,7 @@ public final class TreeEdit {
     private Znode root;
     private long count;
     private long dataBytes;
+    private long heapBytes;
     private long digest;
 
     /// @param zxid the zxid of the changes, greater than that of `base`
@@ -30,6 +31,7 @@ public final class TreeEdit {
         this.root = base.root();
         this.count = base.count();
         this.dataBytes = base.dataBytes();
+        this.heapBytes = base.heapBytes();
         this.digest = base.digest();
     }
 
@@ -54,6 +56,7 @@ public final class TreeEdit {
         replace(parentPath, parent, parent.withChildCreated(node, zxid));
         count++;
         dataBytes += node.dataLength();
+        heapBytes += ZnodeSize.of(path, node);
         digest += ZnodeDigest.of(path, node);
         changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid, parent.acl()));
         return node;
@@ -67,6 +70,7 @@ public final class TreeEdit {
         if (before == null) {
             root = copyPath(root, path, node);
             count++;
+            heapBytes += ZnodeSize.of(path, node);
             digest += ZnodeDigest.of(path, node);
             ZnodeAcl parentAcl = requireZnode(ZnodePath.parent(path)).acl();
             changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid, parentAcl));
@@ -86,6 +90,7 @@ public final class TreeEdit {
         replace(parentPath, parent, parent.withChildDeleted(node.name(), zxid));
         count--;
         dataBytes -= node.dataLength();
+        heapBytes -= ZnodeSize.of(path, node);
         digest -= ZnodeDigest.of(path, node);
         changes.add(new TreeChange(TreeChange.Kind.DELETED, path, node, zxid, parent.acl()));
     }
@@ -115,6 +120,7 @@ public final class TreeEdit {
     }
 
     private void replace(String path, Znode before, Znode node) {
+        heapBytes += ZnodeSize.of(path, node) - ZnodeSize.of(path, before);
         digest += ZnodeDigest.of(path, node) - ZnodeDigest.of(path, before);
         root = path.length() == 1 ? node : copyPath(root, path, node);
     }
@@ -148,6 +154,6 @@ public final class TreeEdit {
     }
 
     public ZnodeTree tree() {
-        return new ZnodeTree(root, zxid, count, dataBytes, digest);
+        return new ZnodeTree(root, zxid, count, dataBytes, heapBytes, digest);
     }
 }

@@ -216,7 +216,11 @@ public final class Znode {
                         createdChildren()));
     }
 
-    private int nameBytes() {
+    boolean hasExtendedStat() {
+        return stat != null;
+    }
+
+    int nameBytes() {
         return nameAndFlags >>> FLAG_BITS;
     }
 

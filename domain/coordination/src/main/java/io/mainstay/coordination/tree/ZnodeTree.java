@@ -10,8 +10,10 @@ import java.util.function.BiConsumer;
 /// @param zxid the zxid of the last change
 /// @param count the number of znodes, including the root
 /// @param dataBytes the total size of the znodes' data
+/// @param heapBytes the estimated heap of the znodes, see [ZnodeSize]
 /// @param digest the sum of the znodes' hashes, equal on every replica
-public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long digest) {
+public record ZnodeTree(
+        Znode root, long zxid, long count, long dataBytes, long heapBytes, long digest) {
 
     /// The number of znodes in the [#empty] tree.
     public static final int SYSTEM_ZNODES = 4;
@@ -32,7 +34,7 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
     }
 
     public ZnodeTree withZxid(long newZxid) {
-        return new ZnodeTree(root, newZxid, count, dataBytes, digest);
+        return new ZnodeTree(root, newZxid, count, dataBytes, heapBytes, digest);
     }
 
     /// Returns the znode at exactly this path, or `null` if it does not exist or the path is

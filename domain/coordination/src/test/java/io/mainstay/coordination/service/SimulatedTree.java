@@ -3,6 +3,8 @@ package io.mainstay.coordination.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
@@ -70,7 +72,7 @@ final class SimulatedTree {
                             new PeerRpc(links.link(host)),
                             1,
                             new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
-                            new TreeMemoryLimit(Long.MAX_VALUE, () -> 0),
+                            new TreeMemoryLimit(MemoryTree.ofJvm(0).store(StoreKind.ZNODES)),
                             NamespaceQuota.Lookup.NONE);
             host.every(CoordinationService.TICK.toNanos(), service::tick);
         }

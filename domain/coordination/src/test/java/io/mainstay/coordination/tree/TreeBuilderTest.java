@@ -36,8 +36,9 @@ class TreeBuilderTest {
         ZnodeTree after = builder.build(before.zxid());
 
         assertThat(after.changesSince(before)).isEmpty();
-        assertThat(List.of(after.count(), after.dataBytes(), after.digest()))
-                .containsExactly(before.count(), before.dataBytes(), before.digest());
+        assertThat(List.of(after.count(), after.dataBytes(), after.heapBytes(), after.digest()))
+                .containsExactly(
+                        before.count(), before.dataBytes(), before.heapBytes(), before.digest());
         assertThat(paths).allMatch(path -> after.find(path) != null);
     }
 

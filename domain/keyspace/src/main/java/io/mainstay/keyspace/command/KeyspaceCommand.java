@@ -45,6 +45,9 @@ public sealed interface KeyspaceCommand {
         }
     }
 
+    /// Runs a command under a lower memory limit, because other stores use the rest of the memory.
+    record ExecuteWithin(long limitBytes, Execute execute) implements KeyspaceCommand {}
+
     /// A command name with its arguments.
     record Invocation(List<byte[]> arguments) {
         public static Invocation of(byte[][] arguments) {

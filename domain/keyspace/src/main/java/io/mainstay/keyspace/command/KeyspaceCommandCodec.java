@@ -11,6 +11,7 @@ import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.command.KeyspaceCommand.Checkpoint;
 import io.mainstay.keyspace.command.KeyspaceCommand.DigestReport;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommand.ExecuteWithin;
 import io.mainstay.keyspace.command.KeyspaceCommand.Expire;
 import io.mainstay.keyspace.command.KeyspaceCommand.Initialize;
 import io.mainstay.keyspace.command.KeyspaceCommand.Invocation;
@@ -41,21 +42,20 @@ public final class KeyspaceCommandCodec {
     private static final int DIGEST_REPORT = 9;
     private static final int REQUEST_SNAPSHOT = 10;
     private static final int EXECUTE_WITH_RECEIVERS = 11;
+    private static final int EXECUTE_WITHIN = 12;
 
     private KeyspaceCommandCodec() {}
+
+    public static int levelOf(KeyspaceCommand command) {
+        return command instanceof ExecuteWithin ? FormatLevel.V0_4 : LEVEL;
+    }
 
     public static ByteBuffer encode(KeyspaceCommand command) {
         FieldWriter out = new FieldWriter(128);
         switch (command) {
-            case Execute execute when execute.receivers().isEmpty() ->
-                    write(out.number(EXECUTE), execute);
-            case Execute execute -> {
-                write(out.number(EXECUTE_WITH_RECEIVERS), execute);
-                out.number(execute.receivers().size());
-                for (ChannelReceivers each : execute.receivers()) {
-                    out.bytes(each.channel()).flag(each.isSharded()).number(each.count());
-                }
-            }
+            case Execute execute -> writeWithType(out, execute);
+            case ExecuteWithin(long limitBytes, Execute execute) ->
+                    writeWithType(out.number(EXECUTE_WITHIN).number(limitBytes), execute);
             case Initialize(long seed0, long seed1, long limitBytes) ->
                     out.number(INITIALIZE).number(seed0).number(seed1).number(limitBytes);
             case Expire(int maxKeys) -> out.number(EXPIRE).number(maxKeys);
@@ -73,6 +73,18 @@ public final class KeyspaceCommandCodec {
             case RequestSnapshot _ -> out.number(REQUEST_SNAPSHOT);
         }
         return out.finish();
+    }
+
+    private static void writeWithType(FieldWriter out, Execute execute) {
+        if (execute.receivers().isEmpty()) {
+            write(out.number(EXECUTE), execute);
+            return;
+        }
+        write(out.number(EXECUTE_WITH_RECEIVERS), execute);
+        out.number(execute.receivers().size());
+        for (ChannelReceivers each : execute.receivers()) {
+            out.bytes(each.channel()).flag(each.isSharded()).number(each.count());
+        }
     }
 
     private static void write(FieldWriter out, Execute execute) {
@@ -98,19 +110,9 @@ public final class KeyspaceCommandCodec {
         FieldReader in = new FieldReader(bytes);
         int type = (int) in.number();
         return switch (type) {
-            case EXECUTE, EXECUTE_WITH_RECEIVERS ->
-                    new Execute(
-                            in.text(),
-                            (int) in.number(),
-                            in.flag(),
-                            in.flag(),
-                            NamespaceQuota.UNLIMITED - in.number(),
-                            in.flag(),
-                            readList(in, KeyspaceCommandCodec::readWatchedKey),
-                            readList(in, KeyspaceCommandCodec::readInvocation),
-                            type == EXECUTE
-                                    ? List.of()
-                                    : readList(in, KeyspaceCommandCodec::readReceivers));
+            case EXECUTE, EXECUTE_WITH_RECEIVERS -> readExecute(in, type);
+            case EXECUTE_WITHIN ->
+                    new ExecuteWithin(in.number(), readExecute(in, (int) in.number()));
             case INITIALIZE -> new Initialize(in.number(), in.number(), in.number());
             case EXPIRE -> new Expire((int) in.number());
             case SET_LIMIT -> new SetLimit(in.flag(), in.number());
@@ -126,6 +128,19 @@ public final class KeyspaceCommandCodec {
             case REQUEST_SNAPSHOT -> new RequestSnapshot();
             default -> throw new Check.InvariantViolation("unknown keyspace command " + type);
         };
+    }
+
+    private static Execute readExecute(FieldReader in, int type) {
+        return new Execute(
+                in.text(),
+                (int) in.number(),
+                in.flag(),
+                in.flag(),
+                NamespaceQuota.UNLIMITED - in.number(),
+                in.flag(),
+                readList(in, KeyspaceCommandCodec::readWatchedKey),
+                readList(in, KeyspaceCommandCodec::readInvocation),
+                type == EXECUTE ? List.of() : readList(in, KeyspaceCommandCodec::readReceivers));
     }
 
     private static WatchedKey readWatchedKey(FieldReader in) {

@@ -4,9 +4,13 @@ import io.mainstay.access.api.Quota;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -35,16 +39,19 @@ import java.util.concurrent.CompletableFuture;
 public final class KeyspaceDomain implements Domain {
     private static final int WARNING_PERCENT = 90;
 
-    private final ReplicatedService<KeyspaceMachine, CommandOutcome> service =
-            ReplicatedService.builder(
-                            MachineId.KEYSPACE,
-                            group -> group.kind() == GroupKind.KEYSPACE,
-                            _ -> new KeyspaceMachine(Runtime.getRuntime().maxMemory() / 12))
-                    .build();
+    private final ReplicatedService<KeyspaceMachine, CommandOutcome> service;
+    private final MemoryTree memory;
     private final DomainContext context;
 
     private KeyspaceDomain(DomainContext context) {
         this.context = context;
+        this.memory = context.services().get(MemoryTree.class);
+        this.service =
+                ReplicatedService.builder(
+                                MachineId.KEYSPACE,
+                                group -> group.kind() == GroupKind.KEYSPACE,
+                                _ -> new KeyspaceMachine(memory.heapBytes() / 12))
+                        .build();
     }
 
     public static DomainFactory factory() {
@@ -64,14 +71,18 @@ public final class KeyspaceDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         NodeServices services = context.services();
+        StoreMemory keys = memory.store(StoreKind.KEYS);
         KeyspaceNode node =
                 new KeyspaceNode(
                         new ServerHost(
                                 context,
                                 groups,
+                                memory.heapBytes(),
+                                keys,
                                 services.get(KeyspaceGroupProvisioner.class),
                                 services.get(NamespaceQuota.Lookup.class)
                                         .of(Quota.REDIS_BYTES.externalName())));
+        keys.measureWith(() -> node.view().keyspace().usedBytes());
         node.start(service, services.get(ServiceRuntime.class));
         services.register(KeyspaceService.class, node);
         HealthChecks checks = services.get(HealthChecks.class);
@@ -113,6 +124,8 @@ public final class KeyspaceDomain implements Domain {
     private record ServerHost(
             DomainContext context,
             RaftGroups groups,
+            long heapBytes,
+            StoreMemory keys,
             KeyspaceGroupProvisioner provisioner,
             NamespaceQuota quota)
             implements KeyspaceHost {
@@ -127,8 +140,10 @@ public final class KeyspaceDomain implements Domain {
         }
 
         @Override
-        public long heapBytes() {
-            return Runtime.getRuntime().maxMemory();
+        public long sharedLimitBytes() {
+            return context.placement().placement().level() >= FormatLevel.V0_4
+                    ? keys.limitBytes()
+                    : Long.MAX_VALUE;
         }
 
         @Override

@@ -14,6 +14,10 @@ interface KeyspaceHost {
 
     long heapBytes();
 
+    /// Returns the memory that the other stores leave for keys, or `Long.MAX_VALUE` while some
+    /// node does not understand such a limit.
+    long sharedLimitBytes();
+
     long quotaBytes(String namespace);
 
     /// Returns a random number that clients cannot predict.

@@ -82,7 +82,9 @@ final class KeyspaceNode implements KeyspaceService {
     }
 
     private AutoCloseable attach(Replica<KeyspaceMachine, CommandOutcome> hosted) {
-        KeyspaceReplica attached = new KeyspaceReplica(hosted.group(), hosted.machine(), clock);
+        KeyspaceReplica attached =
+                new KeyspaceReplica(
+                        hosted.group(), hosted.machine(), clock, host::sharedLimitBytes);
         DigestVerifier digests = new DigestVerifier(attached, host);
         hosted.machine()
                 .observe(
@@ -254,9 +256,11 @@ final class KeyspaceNode implements KeyspaceService {
         }
         return new KeyspaceStats(
                 view.keyspace().usedBytes(),
-                view.isInitialized()
-                        ? view.memory().maxBytes()
-                        : host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT,
+                Math.min(
+                        host.sharedLimitBytes(),
+                        view.isInitialized()
+                                ? view.memory().maxBytes()
+                                : host.heapBytes() / MemorySettings.HEAP_PER_AUTOMATIC_LIMIT),
                 view.memory().configuredBytes() == 0,
                 ids.stream().map(id -> statsOf(id, view)).toList(),
                 expiredKeys.sum(),

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Writes and reads through this node's replica of the keyspace. Thread-safe.
 final class KeyspaceReplica {
@@ -39,12 +40,16 @@ final class KeyspaceReplica {
     final LongAdder misses = new LongAdder();
     final KeyspaceMachine machine;
     private final Clock clock;
+    private final LongSupplier sharedLimitBytes;
     private final CommandBatcher<CommandOutcome> batcher;
 
     /// Confined to the apply thread.
     private long replaySteps;
 
-    KeyspaceReplica(RaftGroup group, KeyspaceMachine machine, Clock clock) {
+    /// @param sharedLimitBytes see [KeyspaceHost#sharedLimitBytes]
+    KeyspaceReplica(
+            RaftGroup group, KeyspaceMachine machine, Clock clock, LongSupplier sharedLimitBytes) {
+        this.sharedLimitBytes = sharedLimitBytes;
         this.group = group;
         this.machine = machine;
         this.clock = clock;
@@ -68,12 +73,21 @@ final class KeyspaceReplica {
             KeyspaceCommand command,
             boolean mayUseDiskReserve,
             Consumer<CommandOutcome> done) {
-        ByteBuffer bytes = KeyspaceCommandCodec.encode(command);
+        KeyspaceCommand limited = withinSharedLimit(command);
+        ByteBuffer bytes = KeyspaceCommandCodec.encode(limited);
         if (bytes.remaining() > LargeCommands.MAX_BYTES) {
             done.accept(CommandOutcome.of(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES)));
         } else {
-            batcher.submit(chain, KeyspaceCommandCodec.LEVEL, bytes, mayUseDiskReserve, done);
+            batcher.submit(
+                    chain, KeyspaceCommandCodec.levelOf(limited), bytes, mayUseDiskReserve, done);
         }
+    }
+
+    private KeyspaceCommand withinSharedLimit(KeyspaceCommand command) {
+        long limitBytes = sharedLimitBytes.getAsLong();
+        return command instanceof Execute execute && limitBytes < view().memory().maxBytes()
+                ? new KeyspaceCommand.ExecuteWithin(limitBytes, execute)
+                : command;
     }
 
     /// Runs a read on the view. The caller has passed the read barrier.

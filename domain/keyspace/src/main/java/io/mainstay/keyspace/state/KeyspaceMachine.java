@@ -10,6 +10,7 @@ import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
+import io.mainstay.keyspace.command.KeyspaceCommand.ExecuteWithin;
 import io.mainstay.keyspace.command.KeyspaceCommand.Expire;
 import io.mainstay.keyspace.command.KeyspaceCommand.Initialize;
 import io.mainstay.keyspace.command.KeyspaceCommand.RemoveNamespace;
@@ -96,7 +97,9 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         }
         CommandOutcome outcome = OK;
         switch (command) {
-            case Execute execute -> outcome = execute(execute);
+            case Execute execute -> outcome = execute(execute, memory.maxBytes());
+            case ExecuteWithin(long limitBytes, Execute execute) ->
+                    outcome = execute(execute, Math.min(limitBytes, memory.maxBytes()));
             case Initialize initialize -> initialize(initialize);
             case Expire(int maxKeys) -> expire(maxKeys);
             case SetLimit(boolean isAutomatic, long bytes) ->
@@ -138,16 +141,16 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         }
     }
 
-    private CommandOutcome execute(Execute command) {
+    private CommandOutcome execute(Execute command, long limitBytes) {
         String namespace = command.namespace();
-        long maxBytes = memory.maxBytes();
+        long maxBytes = limitBytes;
         boolean hasQuota = command.quotaBytes() < maxBytes;
         if (hasQuota) {
             evictWhile(
                     () -> keyspace.namespace(namespace).usedBytes() > command.quotaBytes(),
                     database -> database.namespace().equals(namespace));
         }
-        evictWhile(() -> keyspace.usedBytes() > memory.maxBytes(), _ -> true);
+        evictWhile(() -> keyspace.usedBytes() > limitBytes, _ -> true);
         if (hasQuota) {
             long others = keyspace.usedBytes() - keyspace.namespace(namespace).usedBytes();
             maxBytes = Math.min(maxBytes, others + command.quotaBytes());

@@ -112,9 +112,12 @@ final class KeyspaceWorkload implements SimWorkload {
                                 false,
                                 List.of(),
                                 List.of(KeyspaceCommand.Invocation.of(set)));
+        if (command instanceof KeyspaceCommand.Execute execute && random.nextInt(4) == 0) {
+            command = new KeyspaceCommand.ExecuteWithin(random.nextInt(10_000), execute);
+        }
         return new Command(
                 MachineId.KEYSPACE,
-                KeyspaceCommandCodec.LEVEL,
+                KeyspaceCommandCodec.levelOf(command),
                 KeyspaceCommandCodec.encode(command));
     }
 
@@ -267,6 +270,12 @@ final class KeyspaceWorkload implements SimWorkload {
         @Override
         public long heapBytes() {
             return (64L + host.node()) << 20;
+        }
+
+        /// Differs between the nodes, and is below the limit in the log on all but the last.
+        @Override
+        public long sharedLimitBytes() {
+            return (6L * host.node()) << 20;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.service.PlainCommands;
@@ -55,6 +56,39 @@ class KeyspaceMachineTest {
         call("b", "SET", "large", LARGE);
         assertThat(call("b", "SET", "k", "w")).isEqualTo("OK");
         assertThat(call("b", "EXISTS", "large")).isEqualTo(0L);
+    }
+
+    private Object callWithin(long limitBytes, String namespace, String... words) {
+        var command =
+                new KeyspaceCommand.ExecuteWithin(
+                        limitBytes,
+                        new KeyspaceCommand.Execute(
+                                namespace,
+                                0,
+                                false,
+                                false,
+                                NamespaceQuota.UNLIMITED,
+                                false,
+                                List.of(),
+                                List.of(
+                                        KeyspaceCommand.Invocation.of(
+                                                PlainCommands.arguments(words)))));
+        return PlainCommands.valueOf(machine.apply(++offset, 1, command).reply().reply());
+    }
+
+    @Test
+    void aCommandsOwnLimitEvictsInAnyNamespaceOrRejects() {
+        machine.apply(
+                ++offset, 1, new KeyspaceCommand.SetPolicy("b", 0, EvictionPolicy.ALLKEYS_RANDOM));
+        callWithin(100_000, "a", "SET", "kept", LARGE);
+        callWithin(100_000, "b", "SET", "cached", LARGE);
+
+        assertThat(callWithin(30_000, "a", "SET", "k", "v")).isEqualTo("OK");
+        assertThat(callWithin(100_000, "b", "EXISTS", "cached")).isEqualTo(0L);
+
+        assertThat(callWithin(10_000, "a", "SET", "k", "w")).asString().startsWith("-OOM");
+        assertThat(callWithin(10_000, "a", "DEL", "kept")).isEqualTo(1L);
+        assertThat(callWithin(10_000, "a", "SET", "k", "w")).isEqualTo("OK");
     }
 
     @Test

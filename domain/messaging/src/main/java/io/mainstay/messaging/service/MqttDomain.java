@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -21,6 +22,7 @@ import io.mainstay.messaging.mqtt.LeaderQueueAccess;
 import io.mainstay.messaging.mqtt.MqttService;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.service.MqttMemory;
 import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.platform.Clock;
@@ -33,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// Plugs MQTT's sessions and retained messages into the node. Starts after [MessagingDomain].
 public final class MqttDomain implements Domain {
-    private static final int HEAP_DIVISOR = 16;
     private static final int RESTORE_ATTEMPTS = 12;
     private static final Setting MAX_STATE =
             Setting.number(
@@ -42,7 +43,7 @@ public final class MqttDomain implements Domain {
                     "bytes",
                     0,
                     1L << 40,
-                    "Max heap for each of MQTT's sessions, retained messages and QoS 2 messages in flight; 0 for a sixteenth of the heap. Use the same value on all nodes.");
+                    "Max heap for each of MQTT's sessions, retained messages and QoS 2 messages in flight; 0 for a sixteenth of the smallest heap. Other stored state can lower it; see memory.state-bytes. Use the same value on all nodes.");
     private static final Setting MAX_EXPIRY =
             Setting.number(
                     "mqtt.max-session-expiry-seconds",
@@ -90,7 +91,11 @@ public final class MqttDomain implements Domain {
     public void start(RaftGroups groups) {
         NodeServices services = context.services();
         Clock clock = context.platform().clock();
-        long limitBytes = context.settings().number(MAX_STATE.key());
+        MqttMemory memory =
+                new MqttMemory(
+                        services.get(MemoryTree.class),
+                        context.settings().number(MAX_STATE.key()),
+                        () -> MqttStore.localStats(machines));
         store =
                 new MqttStore(
                         machines,
@@ -100,9 +105,7 @@ public final class MqttDomain implements Domain {
                         leaderThread,
                         new LeaderQueueAccess(
                                 services.get(Messaging.class), groups.meta(), leaderThread, clock),
-                        limitBytes > 0
-                                ? limitBytes
-                                : Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+                        memory::partLimitBytes);
         MqttService service =
                 new MqttService(
                         store,

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 ///
 /// An entry takes 8 bytes instead of the 40 of a tree. That matters because a registry holds a
 /// dozen entries for each of many thousands of instances.
-final class CompactStringMap extends AbstractMap<String, String>
+public final class CompactStringMap extends AbstractMap<String, String>
         implements SortedMap<String, String> {
     private final String[] keysAndValues;
 

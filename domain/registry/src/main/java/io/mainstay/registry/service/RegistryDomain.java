@@ -2,6 +2,7 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -52,7 +53,11 @@ public final class RegistryDomain implements Domain {
         this.probe = TcpProbe.of(context.settings(), context.platform().threads());
         this.registry =
                 RegistryService.open(
-                        context.platform(), registryGroups, config(context.settings()), probe);
+                        context.platform(),
+                        registryGroups,
+                        config(context.settings()),
+                        probe,
+                        context.services().get(MemoryTree.class));
     }
 
     public static DomainFactory factory() {
@@ -276,7 +281,7 @@ public final class RegistryDomain implements Domain {
                             "instances",
                             1,
                             10_000_000,
-                            "Maximum number of registered instances; further registrations are rejected."),
+                            "Maximum number of registered instances; further registrations are rejected, as they are when memory.state-bytes is used up. A value above the default also allows 2,500 bytes for each instance beyond that limit."),
                     Setting.number(
                             "registry.push-bytes-per-second",
                             "0",

@@ -2,6 +2,9 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -79,6 +82,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
 
+    private static final long TYPICAL_INSTANCE_BYTES = 2_500;
+
     /// The raft group that stores the protection switch.
     static final int PROTECTION_GROUP = GroupKind.SERVICES.id(1);
 
@@ -89,6 +94,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private final RegistryViews views;
     private final LeaseManager leaseManager;
     private final NewNamespaceLimiter namespaceLimiter;
+    private final InstanceAdmission admission;
     private final PushThread pushThread = new PushThread();
     private final PushEngine pushEngine;
     private final LongAdder heartbeats = new LongAdder();
@@ -101,13 +107,18 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private volatile Map<Integer, CommandWriter<ChangeOutcome>> writers = Map.of();
 
     private RegistryService(
-            Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
+            Platform platform,
+            RegistryGroups groups,
+            RegistryConfig config,
+            InstanceProbe probe,
+            StoreMemory memory) {
         this.platform = platform;
         this.groups = groups;
         this.config = config;
         this.createdNanos = platform.clock().nanoTime();
         this.table = new LeaseTable(platform.clock()::nanoTime);
         this.views = new RegistryViews(config.recentWindowMs());
+        this.admission = new InstanceAdmission(memory, views);
         this.namespaceLimiter = new NewNamespaceLimiter(config.limits().maxNamespaces());
         this.leaseManager =
                 new LeaseManager(
@@ -145,8 +156,27 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// @param probe checks instances whose eviction is suspended; [InstanceProbe#NONE] for no
     ///     checks
     public static RegistryService open(
-            Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
-        return new RegistryService(platform, groups, config, probe);
+            Platform platform,
+            RegistryGroups groups,
+            RegistryConfig config,
+            InstanceProbe probe,
+            MemoryTree memory) {
+        StoreMemory instances = memory.store(StoreKind.INSTANCES);
+        RegistryService service = new RegistryService(platform, groups, config, probe, instances);
+        instances.measureWith(service::heapBytes);
+        int maxInstances = config.limits().maxInstances();
+        if (maxInstances > RegistryLimits.DEFAULT.maxInstances()) {
+            instances.allow(maxInstances * TYPICAL_INSTANCE_BYTES);
+        }
+        return service;
+    }
+
+    private long heapBytes() {
+        long bytes = views.removedBytes();
+        for (RegistryMachine machine : machines.values()) {
+            bytes += machine.heapBytes();
+        }
+        return bytes;
     }
 
     /// Returns the state machine for a raft group of kind `SERVICES`.
@@ -259,6 +289,13 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                                     .formatted(count, max)));
             return;
         }
+        admission.admit(
+                registration, done, admitted -> registerAdmitted(registration, origin, admitted));
+    }
+
+    private void registerAdmitted(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+        InstanceKey key = registration.key();
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
                 && !views.isUsed(key.namespace())) {
             registerInNewNamespace(registration, done);
@@ -334,11 +371,12 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     @Override
     public void putMetadata(
             InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
-        submit(
-                RegistryLimits.validate("metadata", entries),
+        String error = RegistryLimits.validate("metadata", entries);
+        admission.admitMetadata(
                 key,
-                new PutMetadata(key, entries),
-                done);
+                entries,
+                done,
+                admitted -> submit(error, key, new PutMetadata(key, entries), admitted));
     }
 
     @Override
@@ -386,11 +424,16 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         }
         // A provisional instance has a negative revision.
         long revision = Math.max(0, seen.revision());
-        submit(
-                error,
-                seen.key(),
-                new RegistryCommand.Amend(seen.key(), revision, declared, overrides),
-                done);
+        var amend = new RegistryCommand.Amend(seen.key(), revision, declared, overrides);
+        if (error != null) {
+            done.accept(new Rejected(Reason.INVALID, error));
+        } else {
+            admission.admitMetadata(
+                    seen.key(),
+                    overrides.metadata(),
+                    done,
+                    admitted -> submit(seen.key(), amend, false, admitted));
+        }
     }
 
     /// Sets some of a service's settings, which only its protocol interprets. An empty value removes

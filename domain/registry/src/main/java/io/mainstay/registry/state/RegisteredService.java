@@ -18,10 +18,16 @@ import java.util.List;
 /// Uses an array rather than a tree, because each publish copies the whole list into a view, and
 /// copying an array of thousands takes microseconds.
 final class RegisteredService {
+    /// The objects of a service and of its view.
+    private static final int SERVICE_BYTES = 600;
+
     private final ArrayList<RegisteredInstance> instances = new ArrayList<>();
     private final EnumMap<ServiceInstanceStatus, Integer> statusCounts =
             new EnumMap<>(ServiceInstanceStatus.class);
     long revision;
+
+    /// The sum of each instance's [InstanceSize] beside its predecessor.
+    private long instanceBytes;
 
     @Nullable RegisteredInstance find(String instanceId) {
         int index = indexOf(instanceId);
@@ -31,9 +37,14 @@ final class RegisteredService {
     void put(RegisteredInstance instance) {
         int index = indexOf(instance.key().instanceId());
         if (index < 0) {
-            instances.add(-index - 1, instance);
+            int position = -index - 1;
+            instanceBytes -= bytesAt(position);
+            instances.add(position, instance);
+            instanceBytes += bytesAt(position) + bytesAt(position + 1);
         } else {
+            instanceBytes -= bytesAt(index) + bytesAt(index + 1);
             count(instances.set(index, instance), -1);
+            instanceBytes += bytesAt(index) + bytesAt(index + 1);
         }
         count(instance, 1);
     }
@@ -41,8 +52,22 @@ final class RegisteredService {
     void remove(String instanceId) {
         int index = indexOf(instanceId);
         if (index >= 0) {
+            instanceBytes -= bytesAt(index) + bytesAt(index + 1);
             count(instances.remove(index), -1);
+            instanceBytes += bytesAt(index);
         }
+    }
+
+    private long bytesAt(int index) {
+        return index >= instances.size()
+                ? 0
+                : InstanceSize.of(
+                        instances.get(index), index == 0 ? null : instances.get(index - 1));
+    }
+
+    /// Returns the estimated heap; 0 without instances.
+    long heapBytes() {
+        return instances.isEmpty() ? 0 : SERVICE_BYTES + instanceBytes;
     }
 
     private void count(RegisteredInstance instance, int sign) {
@@ -56,6 +81,7 @@ final class RegisteredService {
         copy.instances.addAll(instances);
         copy.statusCounts.putAll(statusCounts);
         copy.revision = revision;
+        copy.instanceBytes = instanceBytes;
         return copy;
     }
 

@@ -56,6 +56,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private List<AppliedChanges.Entry> changes = new ArrayList<>();
     private ServiceSettingsTable settings = ServiceSettingsTable.EMPTY;
     private volatile ServiceSettingsTable publishedSettings = settings;
+    private long heapBytes;
+    private volatile long publishedHeapBytes;
     // Read by the lease ticker.
     private volatile boolean protectionEnabled = true;
 
@@ -66,6 +68,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     /// Returns false if an operator has turned eviction protection off. Callable from any thread.
     public boolean isProtectionEnabled() {
         return protectionEnabled;
+    }
+
+    /// Returns the estimated heap of the published instances. Any thread.
+    public long heapBytes() {
+        return publishedHeapBytes;
     }
 
     /// Returns the settings, which are at least as new as the published instances. Any thread.
@@ -259,6 +266,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                         services.put(name, service);
                     }
                 });
+        recountHeapBytes();
+    }
+
+    private void recountHeapBytes() {
+        heapBytes = services.values().stream().mapToLong(RegisteredService::heapBytes).sum();
     }
 
     /// Imports the protection switch.
@@ -278,7 +290,9 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private ChangeOutcome put(Kind kind, RegisteredInstance after, long offset, long timeMs) {
         ServiceName name = ServiceName.of(after.key());
         RegisteredService service = services.computeIfAbsent(name, _ -> new RegisteredService());
+        heapBytes -= service.heapBytes();
         service.put(after);
+        heapBytes += service.heapBytes();
         service.revision = offset;
         return recordChange(name, kind, after, offset, timeMs);
     }
@@ -286,7 +300,9 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private ChangeOutcome remove(RegisteredInstance before, long offset, long timeMs) {
         ServiceName name = ServiceName.of(before.key());
         RegisteredService service = Objects.requireNonNull(services.get(name));
+        heapBytes -= service.heapBytes();
         service.remove(before.key().instanceId());
+        heapBytes += service.heapBytes();
         service.revision = offset;
         if (service.instances().isEmpty()) {
             services.remove(name);
@@ -304,6 +320,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     @java.lang.Override
     public void publish(long appliedOffset) {
         publishedSettings = settings;
+        publishedHeapBytes = heapBytes;
         if (dirty.isEmpty()) {
             return;
         }
@@ -351,6 +368,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                 RegistrySnapshotCodec.read(version, section, stringPool, services);
         protectionEnabled = header.protectionEnabled();
         settings = header.settings();
+        recountHeapBytes();
         changes = RestoredSnapshotDiff.between(before, services);
         dirty.clear();
         dirty.addAll(before.keySet());

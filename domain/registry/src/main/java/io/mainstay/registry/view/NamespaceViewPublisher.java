@@ -28,9 +28,9 @@ final class NamespaceViewPublisher {
     private volatile RegistryView current;
     private volatile boolean retired;
 
-    NamespaceViewPublisher(String namespace, long windowMs, long firstSequence) {
+    NamespaceViewPublisher(String namespace, RecentChangeLog recent, long firstSequence) {
         this.namespace = namespace;
-        this.recent = new RecentChangeLog(windowMs);
+        this.recent = recent;
         this.current = RegistryViews.empty(namespace, firstSequence);
     }
 
@@ -63,7 +63,8 @@ final class NamespaceViewPublisher {
     /// any.
     void prune(long nowMs) {
         synchronized (this) {
-            if (!recent.prune(nowMs)) {
+            boolean hasDropped = recent.prune(nowMs);
+            if (!recent.releasePruned() && !hasDropped) {
                 return;
             }
             RegistryView old = current;

@@ -2,12 +2,14 @@ package io.mainstay.registry.view;
 
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.state.InstanceSize;
 
 import java.util.AbstractList;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The service instance changes of one namespace within the delta window: the time for which a
 /// change stays in the delta that clients poll.
@@ -20,20 +22,60 @@ import java.util.List;
 final class RecentChangeLog {
     private static final int INITIAL_CAPACITY = 64;
 
+    /// The log is compacted when the entries since the last compaction exceed this size, and that
+    /// of the kept ones divided by [#GROWTH_DIVISOR]. This bounds the heap of superseded instances.
+    private static final long MIN_GROWTH_BYTES = 256 << 10;
+
+    private static final int GROWTH_DIVISOR = 8;
+
     private final long windowMs;
+    private final AtomicLong removedBytes;
     private Change[] log = new Change[INITIAL_CAPACITY];
+
+    /// The [InstanceSize] of each entry.
+    private int[] sizes = new int[INITIAL_CAPACITY];
+
     private int start;
     private int end;
+    private long keptBytes;
+    private long addedBytes;
 
-    RecentChangeLog(long windowMs) {
+    /// This log's part of `removedBytes`.
+    private long ownRemovedBytes;
+
+    /// @param removedBytes the heap of the removed instances that this and other logs still refer to
+    RecentChangeLog(long windowMs, AtomicLong removedBytes) {
         this.windowMs = windowMs;
+        this.removedBytes = removedBytes;
     }
 
     void add(Change change) {
-        if (end == log.length) {
+        if (end == log.length
+                || addedBytes > Math.max(MIN_GROWTH_BYTES, keptBytes / GROWTH_DIVISOR)) {
             compact();
         }
+        int size = (int) InstanceSize.of(change.instance(), null);
+        addedBytes += size;
+        append(change, size);
+    }
+
+    private void append(Change change, int size) {
+        sizes[end] = size;
         log[end++] = change;
+        if (change.kind() == Kind.DELETED) {
+            ownRemovedBytes += size;
+            removedBytes.addAndGet(size);
+        }
+    }
+
+    /// Releases the instances of the changes that [#prune] has dropped, and returns whether there were
+    /// any. The last [#view] keeps them until it is replaced.
+    boolean releasePruned() {
+        if (start == 0) {
+            return false;
+        }
+        compact();
+        return true;
     }
 
     /// Drops the changes before `nowMs` minus the window. Returns whether there were any.
@@ -43,9 +85,7 @@ final class RecentChangeLog {
             start++;
         }
         if (start == end && start > 0) {
-            log = new Change[INITIAL_CAPACITY];
-            start = 0;
-            end = 0;
+            compact();
             return true;
         }
         return start != before;
@@ -56,26 +96,30 @@ final class RecentChangeLog {
     }
 
     private void compact() {
-        List<Change> kept = latestOfEach(log, start, end);
-        Change[] next = new Change[Math.max(INITIAL_CAPACITY, kept.size() * 2)];
-        for (int i = 0; i < kept.size(); i++) {
-            next[i] = kept.get(i);
-        }
-        log = next;
+        Change[] oldLog = log;
+        int[] oldSizes = sizes;
+        BitSet kept = latestOfEach(log, start, end);
+        int capacity = Math.max(INITIAL_CAPACITY, kept.cardinality() * 2);
+        log = new Change[capacity];
+        sizes = new int[capacity];
         start = 0;
-        end = kept.size();
+        end = 0;
+        removedBytes.addAndGet(-ownRemovedBytes);
+        ownRemovedBytes = 0;
+        keptBytes = kept.stream().mapToLong(index -> oldSizes[index]).sum();
+        addedBytes = 0;
+        kept.stream().forEach(index -> append(oldLog[index], oldSizes[index]));
     }
 
-    /// Returns the last change of each instance, oldest first.
-    private static List<Change> latestOfEach(Change[] log, int start, int end) {
+    /// Returns the index of the last change of each instance.
+    private static BitSet latestOfEach(Change[] log, int start, int end) {
         HashSet<InstanceKey> seen = new HashSet<>();
-        List<Change> latest = new ArrayList<>();
+        BitSet latest = new BitSet(end);
         for (int i = end - 1; i >= start; i--) {
             if (seen.add(log[i].instance().key())) {
-                latest.add(log[i]);
+                latest.set(i);
             }
         }
-        Collections.reverse(latest);
         return latest;
     }
 
@@ -98,7 +142,10 @@ final class RecentChangeLog {
 
         private synchronized List<Change> firstRead() {
             if (latest.isEmpty()) {
-                latest = List.copyOf(latestOfEach(log, start, end));
+                latest =
+                        latestOfEach(log, start, end).stream()
+                                .mapToObj(index -> log[index])
+                                .toList();
                 log = new Change[0];
             }
             return latest;

@@ -35,6 +35,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
     /// so the sequence of a recreated namespace never decreases.
     private final AtomicLong firstSequence = new AtomicLong(1);
 
+    private final AtomicLong removedBytes = new AtomicLong();
+
     /// @param windowMs how long a change stays in [RegistryView#recent()]
     public RegistryViews(long windowMs) {
         this.windowMs = windowMs;
@@ -79,6 +81,11 @@ public final class RegistryViews implements AppliedChanges.Sink {
     public RegistryView view(String namespace) {
         NamespaceViewPublisher publisher = namespaces.get(namespace);
         return publisher == null ? empty(namespace, firstSequence.get()) : publisher.current();
+    }
+
+    /// Returns the estimated heap of the removed instances that are still in the delta window.
+    public long removedBytes() {
+        return removedBytes.get();
     }
 
     /// Returns whether the namespace has services, or had any within the delta window.
@@ -164,6 +171,11 @@ public final class RegistryViews implements AppliedChanges.Sink {
 
     private NamespaceViewPublisher publisherOf(String namespace) {
         return namespaces.computeIfAbsent(
-                namespace, name -> new NamespaceViewPublisher(name, windowMs, firstSequence.get()));
+                namespace,
+                name ->
+                        new NamespaceViewPublisher(
+                                name,
+                                new RecentChangeLog(windowMs, removedBytes),
+                                firstSequence.get()));
     }
 }

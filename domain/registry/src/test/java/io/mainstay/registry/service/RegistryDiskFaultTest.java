@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
@@ -57,7 +58,8 @@ class RegistryDiskFaultTest {
                         new RegistryGroups(
                                 () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
-                        InstanceProbe.NONE);
+                        InstanceProbe.NONE,
+                        MemoryTree.ofJvm(0));
         groups =
                 RaftGroups.open(
                         new RaftGroupsConfig(

@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
@@ -63,7 +64,8 @@ class RegistryGroupRebuildTest {
                                 () -> groups,
                                 () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
-                        InstanceProbe.NONE);
+                        InstanceProbe.NONE,
+                        MemoryTree.ofJvm(0));
         groups =
                 RaftGroups.open(
                         new RaftGroupsConfig(

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Tests how long the view of a namespace is retained.
 class RegistryViewsTest {
@@ -58,6 +59,29 @@ class RegistryViewsTest {
         assertThat(views.view("blue").sequence()).isGreaterThan(told);
         assertThat(views.view("blue").recent()).hasSize(1);
         assertThat(views.namespaces()).containsExactly("blue");
+    }
+
+    @Test
+    void removedInstancesAreChargedUntilTheyLeaveTheDelta() {
+        List<InstanceKey> keys =
+                IntStream.range(0, 500)
+                        .mapToObj(i -> RegistryTestData.key("S" + i % 3, "i" + i * 7 % 500))
+                        .toList();
+        keys.forEach(key -> register(key, 0));
+        keys.subList(0, 100).forEach(key -> register(key, 0));
+        long registeredBytes = machine.heapBytes();
+        assertThat(views.removedBytes()).isZero();
+
+        keys.forEach(key -> cancel(key, 10));
+        assertThat(machine.heapBytes()).isZero();
+        assertThat(views.removedBytes()).isGreaterThan(registeredBytes * 9 / 10);
+        assertThat(views.view("default").recent()).hasSize(keys.size());
+
+        // A later change keeps the log in use.
+        register(keys.getFirst(), WINDOW_MS + 11);
+        views.prune(WINDOW_MS + 11);
+        assertThat(views.removedBytes()).isZero();
+        assertThat(views.view("default").recent()).hasSize(1);
     }
 
     @Test

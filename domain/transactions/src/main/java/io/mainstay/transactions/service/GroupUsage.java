@@ -29,6 +29,13 @@ record GroupUsage(
     record LockUsage(long rows, long chars) {
         static final LockUsage NONE = new LockUsage(0, 0);
 
+        private static final int ROW_BYTES = 340;
+
+        /// Estimates the heap of the locks.
+        long heapBytes() {
+            return rows * ROW_BYTES + chars * Character.BYTES;
+        }
+
         LockUsage plus(LockUsage other) {
             return new LockUsage(rows + other.rows, chars + other.chars);
         }

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -29,12 +30,6 @@ final class RowLockService {
     /// The maximum size of the row names in one command, unless it has only one row.
     private static final int MAX_COMMAND_BYTES = 512 << 10;
 
-    /// The limit on locked rows across all transactions. Each uses about a third of a KiB of heap.
-    private static final long MAX_LOCKED_ROWS = Runtime.getRuntime().maxMemory() >> 10;
-
-    /// The limit on the total length of all locked row names: 128 characters per row on average.
-    private static final long MAX_LOCKED_CHARS = MAX_LOCKED_ROWS << 7;
-
     /// Slots are shared with queues. This namespace keeps database names apart from queue names.
     private static final String NAMESPACE = "row-locks";
 
@@ -42,6 +37,7 @@ final class RowLockService {
 
     private final TransactionService transactions;
     private final Supplier<SlotMap> slots;
+    private final StoreMemory memory;
     private final ReplicatedService<RowLockMachine, LockOutcome> service =
             ReplicatedService.builder(
                             MachineId.ROW_LOCKS, GroupInfo::isData, _ -> new RowLockMachine())
@@ -49,7 +45,8 @@ final class RowLockService {
                     .query(TransactionQueries.IS_LOCKABLE)
                     .build();
 
-    RowLockService(TransactionService transactions, Supplier<SlotMap> slots) {
+    RowLockService(TransactionService transactions, Supplier<SlotMap> slots, StoreMemory memory) {
+        this.memory = memory;
         this.transactions = transactions;
         this.slots = slots;
     }
@@ -88,19 +85,13 @@ final class RowLockService {
     }
 
     void acquire(String database, String gid, List<String> rows, Consumer<LockOutcome> done) {
-        LockUsage locked = total();
-        long chars = locked.chars() + rows.stream().mapToLong(String::length).sum();
-
-        if (chars > MAX_LOCKED_CHARS) {
+        LockUsage added = new LockUsage(rows.size(), rows.stream().mapToLong(String::length).sum());
+        long bytes = total().plus(added).heapBytes();
+        if (bytes > memory.limitBytes()) {
             done.accept(
                     new Unavailable(
-                            "Cannot lock more rows: their keys would total %d characters, but the limit for this heap size is %d"
-                                    .formatted(chars, MAX_LOCKED_CHARS)));
-        } else if (locked.rows() + rows.size() > MAX_LOCKED_ROWS) {
-            done.accept(
-                    new Unavailable(
-                            "Cannot lock %d more rows: %d are already locked, and the limit for this heap size is %d"
-                                    .formatted(rows.size(), locked.rows(), MAX_LOCKED_ROWS)));
+                            "Cannot lock %d more rows: %s"
+                                    .formatted(rows.size(), memory.describeExcess(bytes))));
         } else {
             acquireFrom(0, new Acquire(database, gid, rows), new ArrayList<>(), done);
         }

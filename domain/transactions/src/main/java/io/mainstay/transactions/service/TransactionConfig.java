@@ -13,9 +13,8 @@ import java.util.TreeMap;
 /// @param maxRetained the number of ended transactions that can still be queried, across all raft
 ///     groups
 /// @param retentionMs the maximum time that an ended transaction is retained
-/// @param maxOpenBytes the total size of open transactions above which new ones are rejected
 public record TransactionConfig(
-        TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
+        TransactionPolicy defaultPolicy, int maxRetained, long retentionMs) {
 
     static final String PAUSE_OUTGOING_CALLS = "transactions.pause-outgoing-calls";
 
@@ -89,7 +88,6 @@ public record TransactionConfig(
                         0,
                         new TreeMap<>()),
                 values.intValue("transactions.keep"),
-                values.number("transactions.keep-ms"),
-                Runtime.getRuntime().maxMemory() / 16);
+                values.number("transactions.keep-ms"));
     }
 }

@@ -5,6 +5,7 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -47,7 +48,8 @@ public final class TransactionDomain implements Domain {
                         context.platform(),
                         () -> context.placement().placement().queues(),
                         () -> context.placement().placement().level(),
-                        TransactionConfig.of(context.settings()));
+                        TransactionConfig.of(context.settings()),
+                        context.services().get(MemoryTree.class));
         if (context.settings().isOn(TransactionConfig.PAUSE_OUTGOING_CALLS)) {
             transactions.pauseOutgoingCalls();
         }

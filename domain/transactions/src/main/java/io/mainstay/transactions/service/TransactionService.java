@@ -3,6 +3,9 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -83,6 +86,7 @@ final class TransactionService {
     private final TransactionLookup lookup;
     private final RowLockService locks;
     private final TransactionConfig config;
+    private final StoreMemory openMemory;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
     private final Map<Integer, TransactionGroup> groups;
@@ -105,10 +109,12 @@ final class TransactionService {
             Platform platform,
             Supplier<SlotMap> slots,
             IntSupplier formatLevel,
-            TransactionConfig config) {
+            TransactionConfig config,
+            MemoryTree memory) {
         this.formatLevel = formatLevel;
         this.platform = platform;
-        this.locks = new RowLockService(this, slots);
+        this.locks = new RowLockService(this, slots, memory.store(StoreKind.ROW_LOCKS));
+        this.openMemory = memory.store(StoreKind.TRANSACTIONS);
         this.jobs = new JobService(this, platform.clock());
         this.service =
                 TransactionGroup.newService(GroupInfo::isData, this::onChange, this::runScan);
@@ -131,6 +137,8 @@ final class TransactionService {
                                         group,
                                         discrepancyStore.localCount(id),
                                         locks.localUsage(id)));
+        openMemory.measureWith(statsCache::lastOpenBytes);
+        memory.store(StoreKind.ROW_LOCKS).measureWith(statsCache::lastLockBytes);
     }
 
     /// Returns the services of jobs, message topics, discrepancies, transactions and row locks.
@@ -187,6 +195,7 @@ final class TransactionService {
                     if (isFinalized()) {
                         statsCache.poll(runtime.leaderCalls());
                     }
+                    runScan(statsCache::refresh);
                 });
         runtime.every(TICK_INTERVAL, this::tick);
         runtime.every(PURGE_INTERVAL, this::purgeEnded);
@@ -345,7 +354,7 @@ final class TransactionService {
         Optional<String> problem = TransactionValidator.validate(draft, callers);
         if (problem.isPresent()) {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
-        } else if (!ending && statsCache.openBytes() > config.maxOpenBytes()) {
+        } else if (!ending && statsCache.openBytes() > openMemory.limitBytes()) {
             done.accept(openBytesExceeded());
         } else if (ending) {
             propose(draft.gid(), command, true, done);
@@ -386,8 +395,8 @@ final class TransactionService {
     private Rejected openBytesExceeded() {
         return new Rejected(
                 Reason.LIMIT,
-                "Transaction rejected: open transactions use %,d bytes, above the limit of %,d."
-                        .formatted(statsCache.openBytes(), config.maxOpenBytes()));
+                "Transaction rejected: %s."
+                        .formatted(openMemory.describeExcess(statsCache.openBytes())));
     }
 
     void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
@@ -452,7 +461,7 @@ final class TransactionService {
 
     private void proposeGrowth(
             String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
-        if (statsCache.openBytes() > config.maxOpenBytes()) {
+        if (statsCache.openBytes() > openMemory.limitBytes()) {
             done.accept(openBytesExceeded());
         } else {
             propose(gid, command, false, done);

@@ -30,7 +30,11 @@ final class TransactionStatsCache {
                     GroupUsage.CODEC);
 
     private record Sample(
-            long atNanos, Stats values, long openBytes, Map<Integer, GroupUsage> byGroup) {}
+            long atNanos,
+            Stats values,
+            long openBytes,
+            long lockBytes,
+            Map<Integer, GroupUsage> byGroup) {}
 
     private final Clock clock;
     private final ReplicatedService<?, ?> service;
@@ -55,6 +59,7 @@ final class TransactionStatsCache {
                 new Sample(
                         clock.nanoTime() - MAX_AGE.toNanos(),
                         new Stats(0, 0, 0, 0, 0, 0, 0, 0, 0),
+                        0,
                         0,
                         Map.of());
     }
@@ -100,6 +105,21 @@ final class TransactionStatsCache {
     /// Returns the approximate heap size of the open transactions, including their payloads.
     long openBytes() {
         return currentSample().openBytes;
+    }
+
+    /// Takes a new sample if one is due.
+    void refresh() {
+        var _ = currentSample();
+    }
+
+    /// Like [#openBytes], but never takes a sample.
+    long lastOpenBytes() {
+        return sample.openBytes;
+    }
+
+    /// Returns the estimated heap of the row locks in the last sample.
+    long lastLockBytes() {
+        return sample.lockBytes;
     }
 
     long discrepancies() {
@@ -165,6 +185,7 @@ final class TransactionStatsCache {
                         sum(groups, each -> each.calls().withResultCount()),
                         sum(groups, each -> each.calls().withoutResultCount())),
                 sum(byGroup, GroupUsage::openBytes),
+                sum(byGroup, usage -> usage.locks().heapBytes()),
                 byGroup);
     }
 

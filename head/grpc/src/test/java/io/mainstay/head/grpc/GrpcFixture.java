@@ -2,6 +2,7 @@ package io.mainstay.head.grpc;
 
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -49,7 +50,8 @@ final class GrpcFixture implements AutoCloseable {
                         new RegistryGroups(
                                 opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
-                        InstanceProbe.NONE);
+                        InstanceProbe.NONE,
+                        MemoryTree.ofJvm(0));
         AccessMachine users = new AccessMachine();
         groups =
                 RaftGroups.open(

@@ -4512,11 +4512,23 @@ components:
     Memory:
       description: The memory use of a node.
       type: object
-      required: [neededBytes, heapUsedBytes, heapMaxBytes]
+      required: [neededBytes, heapUsedBytes, heapMaxBytes, state, stores]
       properties:
         neededBytes: { type: integer, description: "The memory in use, excluding garbage." }
         heapUsedBytes: { type: integer }
         heapMaxBytes: { type: integer }
+        state: { $ref: "#/components/schemas/MemoryUse" }
+        stores:
+          type: object
+          description: The stores that share `state`, by name.
+          additionalProperties: { $ref: "#/components/schemas/MemoryUse" }
+    MemoryUse:
+      description: The estimated heap of stored state.
+      type: object
+      required: [usedBytes, limitBytes]
+      properties:
+        usedBytes: { type: integer }
+        limitBytes: { type: integer, description: The size above which writes that add data are rejected. }
     Journal:
       description: The stats of a node's journal.
       type: object

@@ -6,6 +6,7 @@ import io.mainstay.access.service.AccessKeyService;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.BrokerDefinitions;
@@ -132,7 +133,8 @@ public final class AdminFixture implements AutoCloseable {
                         new RegistryGroups(
                                 opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
-                        InstanceProbe.NONE);
+                        InstanceProbe.NONE,
+                        MemoryTree.ofJvm(0));
         AccessMachine users = new AccessMachine();
         SlotMap slots = new SlotMap(1);
         TopologyMachine topologyMachine = new TopologyMachine(() -> slots);

@@ -6,6 +6,7 @@ import io.mainstay.head.base.status.HealthJson;
 import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.base.status.JournalJson;
 import io.mainstay.head.base.status.MemoryJson;
+import io.mainstay.head.base.status.MemoryUseJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
 import io.mainstay.head.base.status.ProblemJson;
 
@@ -28,7 +29,7 @@ final class StubNodeStatus implements NodeStatus {
                 0,
                 addresses(),
                 new HealthJson("HEALTHY", List.of(), List.of()),
-                new MemoryJson(0, 0, 0),
+                new MemoryJson(0, 0, 0, new MemoryUseJson(0, 0), Map.of()),
                 new JournalJson(0, 0, 0, 0, 0, 0, 0, 0, 0, false, false),
                 List.of());
     }

@@ -1,6 +1,8 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.service.CoordinationService;
@@ -47,7 +49,7 @@ final class SimulatedZooKeeperServer {
                         new PeerRpc(link),
                         1,
                         new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
-                        new TreeMemoryLimit(Long.MAX_VALUE, () -> 0),
+                        new TreeMemoryLimit(MemoryTree.ofJvm(0).store(StoreKind.ZNODES)),
                         NamespaceQuota.Lookup.NONE);
         host.every(TICK, service::tick);
         Coordination coordination = withoutIterationBatching(service);

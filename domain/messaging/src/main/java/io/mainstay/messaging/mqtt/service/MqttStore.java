@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// One node's access to the MQTT state, wherever its raft group is hosted. Thread-safe; callbacks run on any thread.
 public final class MqttStore implements AutoCloseable {
@@ -114,6 +115,13 @@ public final class MqttStore implements AutoCloseable {
                 .build();
     }
 
+    /// Returns the stats of this node's replica, or null if it has none.
+    public static MqttMachine.@Nullable Stats localStats(
+            ReplicatedService<MqttMachine, BatchReply> service) {
+        Replica<MqttMachine, BatchReply> replica = service.local(GROUP);
+        return replica == null ? null : replica.machine().stats();
+    }
+
     /// Starts the service.
     ///
     /// @param thread runs the leader's work in order
@@ -124,7 +132,7 @@ public final class MqttStore implements AutoCloseable {
             Platform platform,
             Executor thread,
             MqttQueues queues,
-            long limitBytes) {
+            LongSupplier limitBytes) {
         this.service = service;
         this.leaderCalls = runtime.leaderCalls();
         this.log =

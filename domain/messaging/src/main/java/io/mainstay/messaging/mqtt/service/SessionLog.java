@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Writes the session changes of this node's connections, each exactly once and in order. Thread-safe; callbacks run on any thread, and must only hand their work to another.
 ///
@@ -41,7 +42,7 @@ public final class SessionLog {
     private record Flight(MqttCommand.Batch batch, List<Pending> changes) {}
 
     private final int node;
-    private final long limitBytes;
+    private final LongSupplier limitBytes;
     private final BiConsumer<MqttCommand, Consumer<Result<BatchReply>>> writer;
 
     /// Guarded by this object, like all fields below.
@@ -61,7 +62,7 @@ public final class SessionLog {
     SessionLog(
             int node,
             long seed,
-            long limitBytes,
+            LongSupplier limitBytes,
             BiConsumer<MqttCommand, Consumer<Result<BatchReply>>> writer) {
         this.node = node;
         this.lease = seed;
@@ -119,7 +120,7 @@ public final class SessionLog {
                                 node,
                                 lease,
                                 ++lastNumber,
-                                limitBytes,
+                                limitBytes.getAsLong(),
                                 changes.stream().map(Pending::operation).toList()),
                         changes);
         return flight;

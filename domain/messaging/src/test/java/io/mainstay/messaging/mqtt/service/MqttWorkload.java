@@ -124,7 +124,7 @@ final class MqttWorkload implements SimWorkload {
                         host.platform(),
                         loop,
                         new FakeQueues(host),
-                        1 << 20);
+                        () -> 1 << 20);
         host.every(
                 50 * MS,
                 () -> {

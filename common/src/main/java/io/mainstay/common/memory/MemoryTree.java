@@ -1,0 +1,110 @@
+package io.mainstay.common.memory;
+
+import java.util.Arrays;
+import java.util.List;
+
+/// Divides the memory for stored state among the stores of a node; available from `NodeServices`.
+/// Thread-safe.
+///
+/// ```
+/// smallest heap of the cluster → stored state → one StoreMemory for each StoreKind
+/// ```
+/// Each store has a guaranteed minimum, which the others cannot borrow. Above it, a store may grow
+/// while it is smaller than [#SIZE_PER_FREE_BYTE] times the free memory (dynamic thresholds, as in
+/// the shared buffers of network switches). So the largest store is rejected first, and leaves
+/// room for the smaller ones.
+public final class MemoryTree {
+
+    /// The default share of stored state. A replica holds the old and the new state while it installs
+    /// a snapshot, and the Serial collector's old generation has only two thirds of the heap.
+    public static final int STATE_PERCENT = 40;
+
+    /// The guaranteed minimum of each store, as a share of the memory for stored state.
+    public static final int MINIMUM_PERCENT = 1;
+
+    private static final int SIZE_PER_FREE_BYTE = 16;
+
+    private final long heapBytes;
+    private final long configuredStateBytes;
+    private final List<StoreMemory> stores;
+    private volatile long peerHeapBytes = Long.MAX_VALUE;
+
+    /// @param stateBytes the memory for stored state; 0 for [#STATE_PERCENT] of the smallest heap
+    public MemoryTree(long heapBytes, long stateBytes) {
+        this.heapBytes = heapBytes;
+        this.configuredStateBytes = stateBytes;
+        this.stores =
+                Arrays.stream(StoreKind.values()).map(kind -> new StoreMemory(this, kind)).toList();
+    }
+
+    /// Returns a tree for this JVM's heap. See the constructor.
+    public static MemoryTree ofJvm(long stateBytes) {
+        return new MemoryTree(Runtime.getRuntime().maxMemory(), stateBytes);
+    }
+
+    /// Sets the smallest heap among the other nodes; `Long.MAX_VALUE` if none is known.
+    public void setSmallestPeerHeap(long bytes) {
+        peerHeapBytes = bytes;
+    }
+
+    /// Returns this node's max heap.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    public long smallestHeapBytes() {
+        return Math.min(heapBytes, peerHeapBytes);
+    }
+
+    public List<StoreMemory> stores() {
+        return stores;
+    }
+
+    public StoreMemory store(StoreKind kind) {
+        return stores.stream().filter(store -> store.kind() == kind).findFirst().orElseThrow();
+    }
+
+    public long stateLimitBytes() {
+        return configuredStateBytes > 0
+                ? configuredStateBytes
+                : smallestHeapBytes() / 100 * STATE_PERCENT;
+    }
+
+    public long stateUsedBytes() {
+        return stores.stream().mapToLong(StoreMemory::usedBytes).sum();
+    }
+
+    /// Returns the heap that a joining node needs for the stored state. It is never more than the
+    /// present nodes have, so that a node can be replaced while the state exceeds its limit.
+    public long heapBytesToJoin() {
+        return Math.min(smallestHeapBytes(), 2 * stateUsedBytes());
+    }
+
+    public long minimumBytes() {
+        return Math.ceilDiv(stateLimitBytes(), 100) * MINIMUM_PERCENT;
+    }
+
+    /// Returns the size that a store can reach while the others are empty.
+    public long maxShareBytes() {
+        long minimum = minimumBytes();
+        return shareOf(stateLimitBytes() - (stores.size() - 1) * minimum, minimum);
+    }
+
+    /// Returns the size that a store can reach beside the others.
+    long shareBytes(StoreMemory store) {
+        long minimum = minimumBytes();
+        long available = stateLimitBytes();
+        for (int i = 0; i < stores.size(); i++) {
+            StoreMemory other = stores.get(i);
+            if (other.kind() != store.kind()) {
+                available -= Math.max(minimum, other.usedBytes() + other.reservedBytes());
+            }
+        }
+        return shareOf(available, minimum);
+    }
+
+    private static long shareOf(long availableBytes, long minimumBytes) {
+        return Math.max(
+                minimumBytes, availableBytes / (SIZE_PER_FREE_BYTE + 1) * SIZE_PER_FREE_BYTE);
+    }
+}

@@ -1,0 +1,145 @@
+package io.mainstay.it.memory;
+
+import static io.mainstay.it.memory.FullStores.TIMEOUT;
+import static io.mainstay.it.memory.FullStores.bytes;
+import static io.mainstay.it.memory.FullStores.hasProblem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.it.cluster.TestCluster;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Fills one store after the other on small heaps, with the default limits.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class FullHeapTest {
+
+    @TempDir Path home;
+    private final FullStores stores = new FullStores();
+
+    private static List<String> flags(int heapMib, String collector) {
+        return List.of(
+                "-Xmx" + heapMib + "m",
+                "-XX:-UseSerialGC",
+                "-XX:+Use" + collector + "GC",
+                "-XX:+ExitOnOutOfMemoryError");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, Serial, KEYS", "256, G1, INSTANCES", "512, Serial, ZNODES", "512, G1, MQTT"})
+    void aNodeWithFullStoresServesQueuesAndRestarts(int heapMib, String collector, StoreKind first)
+            throws Exception {
+        List<StoreKind> order = new ArrayList<>(FullStores.KINDS);
+        Collections.rotate(order, -order.indexOf(first));
+        try (NodeProcess node =
+                NodeProcess.start(JavaProcess.sameJava(), flags(heapMib, collector), home)) {
+            for (StoreKind kind : order) {
+                assertThat(stores.fill(kind, node)).as("the values of %s", kind).isPositive();
+                stores.assertOthersWork(node);
+            }
+            assertFullButWorking(node);
+
+            node.kill();
+            node.restart();
+            assertFullButWorking(node);
+        }
+    }
+
+    private void assertFullButWorking(NodeProcess node) throws Exception {
+        stores.assertReadable(node);
+        stores.assertOthersWork(node);
+        long limitBytes = bytes(node, "state.limitBytes");
+        assertThat(bytes(node, "state.usedBytes")).isBetween(limitBytes * 8 / 10, limitBytes);
+        Conditions.await("the finding", TIMEOUT, () -> hasProblem(node, "state-near-limit"));
+    }
+
+    @Test
+    void threeNodesFollowTheSmallestHeapEvenWhileItsNodeIsDown() throws Exception {
+        AtomicInteger heapMib = new AtomicInteger(512);
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.processes(home, 2, () -> flags(heapMib.get(), "G1"))) {
+            heapMib.set(256);
+            NodeProcess small = cluster.join();
+            NodeProcess large = cluster.node(1);
+            cluster.awaitBalanced();
+            long limitBytes = bytes(small, "state.limitBytes");
+
+            small.kill();
+            large.kill();
+            large.restart();
+            Conditions.await(
+                    "the small node's limit",
+                    TIMEOUT,
+                    () -> bytes(large, "state.limitBytes") == limitBytes);
+            for (StoreKind kind : FullStores.KINDS) {
+                stores.fill(kind, large);
+                stores.assertOthersWork(cluster.node(2));
+            }
+
+            small.restart();
+            cluster.awaitBalanced();
+            for (NodeProcess node : cluster.nodes()) {
+                assertFullButWorking(node);
+            }
+
+            heapMib.set(128);
+            assertThatThrownBy(cluster::join)
+                    .hasMessageContaining("too small for the cluster's stored state");
+        }
+    }
+
+    /// Returns a field of the raft group that has the documents and the default tree.
+    private static long offset(NodeProcess node, String field) throws Exception {
+        return CliJson.list(FullStores.overview(node), "groups").stream()
+                .filter(group -> "services 1".equals(CliJson.member(group, "name")))
+                .mapToLong(group -> ((Number) CliJson.member(group, field)).longValue())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// The replica holds its old state until it has loaded the new one.
+    @Test
+    void aFullReplicaInstallsASnapshotOfDifferentState() throws Exception {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.processes(home, 3, () -> flags(512, "G1"))) {
+            cluster.awaitBalanced();
+            NodeProcess lagging = cluster.node(3);
+            stores.fill(StoreKind.ZNODES, cluster.node(1));
+            stores.fill(StoreKind.DOCUMENTS, cluster.node(1));
+            stores.assertReadable(lagging);
+
+            long endOffset = offset(lagging, "endOffset");
+            lagging.kill();
+            for (int round = 0; round < 2; round++) {
+                stores.deleteAll(StoreKind.ZNODES, cluster.node(1));
+                stores.fill(StoreKind.ZNODES, cluster.node(1));
+            }
+            for (NodeProcess node : cluster.running()) {
+                Conditions.await(
+                        "a truncated log",
+                        TIMEOUT,
+                        () -> offset(node, "logStartOffset") > endOffset);
+            }
+            lagging.restart();
+            cluster.awaitBalanced();
+
+            assertFullButWorking(lagging);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.mainstay.it.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// Fills the stores of a node or a cluster until they reject writes, and remembers what they have
+/// acknowledged.
+final class FullStores {
+
+    static final List<StoreKind> KINDS =
+            List.of(
+                    StoreKind.KEYS,
+                    StoreKind.ZNODES,
+                    StoreKind.DOCUMENTS,
+                    StoreKind.INSTANCES,
+                    StoreKind.MQTT);
+
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int VALUE_CHARS = 50_000;
+
+    /// More than any heap of these tests holds.
+    private static final int MAX_VALUES = 12_000;
+
+    private final Map<StoreKind, Integer> counts = new EnumMap<>(StoreKind.class);
+    private int probes;
+
+    private static String value(int number) {
+        return number + "x".repeat(VALUE_CHARS);
+    }
+
+    /// Returns the number of values that the store holds in the end.
+    int fill(StoreKind kind, TestNode node) throws Exception {
+        int count = counts.getOrDefault(kind, 0);
+        try (StoreClient client = StoreClient.open(kind, node)) {
+            while (client.put("large-" + count, value(count))) {
+                assertThat(++count).as("the values of %s", kind).isLessThan(MAX_VALUES);
+            }
+        }
+        counts.put(kind, count);
+        return count;
+    }
+
+    /// Checks that queues work, and that each store that was not filled accepts a small write.
+    void assertOthersWork(TestNode node) throws Exception {
+        for (StoreKind kind : KINDS) {
+            if (!counts.containsKey(kind)) {
+                try (StoreClient client = StoreClient.open(kind, node)) {
+                    assertThat(client.put("small-" + probes++, "value"))
+                            .as("a write to %s", kind)
+                            .isTrue();
+                }
+            }
+        }
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort());
+        factory.setHost(node.address());
+        try (Connection connection = factory.newConnection();
+                Channel channel = connection.createChannel()) {
+            channel.queueDeclare("orders", true, false, false, null);
+            channel.confirmSelect();
+            channel.basicPublish("", "orders", MessageProperties.PERSISTENT_BASIC, new byte[1]);
+            channel.waitForConfirmsOrDie(StoreClient.TIMEOUT_MS);
+            assertThat(channel.basicGet("orders", true)).isNotNull();
+        }
+    }
+
+    /// Reads the first and the last value of each store, and every hundredth.
+    void assertReadable(TestNode node) throws Exception {
+        for (var store : counts.entrySet()) {
+            try (StoreClient client = StoreClient.open(store.getKey(), node)) {
+                for (int i = 0; i < store.getValue(); i++) {
+                    int number = i;
+                    if (i % 100 == 0 || i == store.getValue() - 1) {
+                        Conditions.await(
+                                "value " + i + " of " + store.getKey(),
+                                TIMEOUT,
+                                () -> client.contains("large-" + number, value(number)));
+                    }
+                }
+            }
+        }
+    }
+
+    void deleteAll(StoreKind kind, TestNode node) throws Exception {
+        try (StoreClient client = StoreClient.open(kind, node)) {
+            for (int i = counts.remove(kind) - 1; i >= 0; i--) {
+                client.delete("large-" + i);
+            }
+        }
+    }
+
+    static Object overview(TestNode node) throws Exception {
+        return CliJson.parse(TestHttp.get(node.httpUrl() + "/api/v1/overview").body());
+    }
+
+    /// @param path a field of the overview's `memory`
+    static long bytes(TestNode node, String path) throws Exception {
+        return ((Number) CliJson.at(overview(node), "memory." + path)).longValue();
+    }
+
+    static boolean hasProblem(TestNode node, String code) throws Exception {
+        return CliJson.list(CliJson.at(overview(node), "health.problems"), "").stream()
+                .anyMatch(problem -> code.equals(CliJson.member(problem, "code")));
+    }
+}

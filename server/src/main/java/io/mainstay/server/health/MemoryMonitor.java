@@ -1,0 +1,96 @@
+package io.mainstay.server.health;
+
+import io.mainstay.common.HealthChecks;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.head.base.status.MemoryJson;
+import io.mainstay.head.base.status.MemoryUseJson;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/// Shows a [MemoryTree] in the metrics, the health checks and the overview. Thread-safe.
+public final class MemoryMonitor {
+
+    private static final int WARNING_PERCENT = 90;
+
+    private final MemoryTree memory;
+    private final LongSupplier liveBytes;
+
+    /// @param liveBytes the memory in use excluding garbage, as recorded in the history
+    public MemoryMonitor(MemoryTree memory, LongSupplier liveBytes) {
+        this.memory = memory;
+        this.liveBytes = liveBytes;
+    }
+
+    public void register(MetricRegistry meters, HealthChecks checks) {
+        meters.gauge(
+                bytes("mainstay.memory.state.used", "Estimated heap of all stored state"),
+                memory::stateUsedBytes);
+        meters.gauge(
+                bytes("mainstay.memory.state.limit", "Heap for all stored state together"),
+                memory::stateLimitBytes);
+        for (StoreMemory store : memory.stores()) {
+            String name = store.kind().externalName();
+            meters.gauge(
+                    bytes("mainstay.memory.store.used", "Estimated heap of a store")
+                            .withLabel("store", name),
+                    store::usedBytes);
+            meters.gauge(
+                    bytes(
+                                    "mainstay.memory.store.limit",
+                                    "Size that a store may have beside the others")
+                            .withLabel("store", name),
+                    store::limitBytes);
+        }
+        checks.addNodeCheck(
+                "state-near-limit",
+                "The memory for stored state is nearly full, and writes that grow these stores are rejected next",
+                "Delete data ('mainstay status --all' lists the size of each store), or give every node a larger heap.",
+                this::storesNearLimit);
+    }
+
+    private static Metric bytes(String name, String description) {
+        return Metric.of(name, description).withUnit("bytes");
+    }
+
+    /// The history rejects nothing: it drops its oldest versions.
+    List<String> storesNearLimit() {
+        return memory.stores().stream()
+                .filter(store -> store.kind() != StoreKind.DOCUMENT_HISTORY)
+                .filter(store -> store.isLimitShared() && percentOf(store) >= WARNING_PERCENT)
+                .map(
+                        store ->
+                                "%s (%d %% of %d MiB)"
+                                        .formatted(
+                                                store.kind().contents(),
+                                                percentOf(store),
+                                                store.limitBytes() >> 20))
+                .toList();
+    }
+
+    private static long percentOf(StoreMemory store) {
+        return 100 * store.usedBytes() / Math.max(1, store.limitBytes());
+    }
+
+    MemoryJson toJson() {
+        Map<String, MemoryUseJson> stores = new LinkedHashMap<>();
+        for (StoreMemory store : memory.stores()) {
+            stores.put(
+                    store.kind().externalName(),
+                    new MemoryUseJson(store.usedBytes(), store.limitBytes()));
+        }
+        Runtime runtime = Runtime.getRuntime();
+        return new MemoryJson(
+                liveBytes.getAsLong(),
+                runtime.totalMemory() - runtime.freeMemory(),
+                memory.heapBytes(),
+                new MemoryUseJson(memory.stateUsedBytes(), memory.stateLimitBytes()),
+                stores);
+    }
+}
