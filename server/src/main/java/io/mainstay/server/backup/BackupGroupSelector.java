@@ -25,12 +25,14 @@ final class BackupGroupSelector {
     private final GroupContents contents;
     private final Clock clock;
     private final boolean allowsPartial;
+    private final long startedAt;
     private final Map<Integer, Long> leaderlessSince = new HashMap<>();
 
     BackupGroupSelector(GroupContents contents, Clock clock, boolean allowsPartial) {
         this.contents = contents;
         this.clock = clock;
         this.allowsPartial = allowsPartial;
+        this.startedAt = clock.nanoTime();
     }
 
     /// Returns the data groups that have no leader.
@@ -74,6 +76,19 @@ final class BackupGroupSelector {
                 .filter(node -> !contents.pinnedTo(node).isEmpty())
                 .map(GroupKind.SINGLE::id)
                 .toList();
+    }
+
+    /// Returns those of the `single` groups that have a leader. Just after a start or the end of an
+    /// upgrade, this node may not have had a report from a node that is up.
+    ///
+    /// @throws IOException if the backup must wait for the others
+    List<Integer> selectSingleGroups(List<Integer> used, IntPredicate hasLeader)
+            throws IOException {
+        List<Integer> led = used.stream().filter(hasLeader::test).toList();
+        if (led.size() < used.size() && clock.nanoTime() - startedAt < LEADER_WAIT_NANOS) {
+            throw new IOException("Waiting for the nodes of single-replica queues");
+        }
+        return led;
     }
 
     /// Returns the warning about omitted groups; empty if they store nothing.

@@ -203,7 +203,9 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         List<Integer> singles = selector.usedSingleGroups(rpc.transport().others());
         SingleGroupConversion conversion =
                 SingleGroupConversion.of(
-                        singles.stream().filter(id -> isSpread && hasLeader(id)).toList(),
+                        isSpread
+                                ? selector.selectSingleGroups(singles, this::hasLeader)
+                                : List.of(),
                         intent.lastId());
 
         Set<Integer> all = new TreeSet<>(intent.ids());

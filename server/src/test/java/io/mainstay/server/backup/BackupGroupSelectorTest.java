@@ -1,0 +1,53 @@
+package io.mainstay.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.platform.Clock;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+class BackupGroupSelectorTest {
+
+    private static final int SECOND = GroupKind.SINGLE.id(2);
+    private static final int THIRD = GroupKind.SINGLE.id(3);
+    private static final List<Integer> USED = List.of(SECOND, THIRD);
+
+    private long nowNanos;
+
+    private final BackupGroupSelector selector =
+            new BackupGroupSelector(
+                    _ -> List.of("queue orders"),
+                    new Clock() {
+                        @Override
+                        public long wallMs() {
+                            return 0;
+                        }
+
+                        @Override
+                        public long nanoTime() {
+                            return nowNanos;
+                        }
+                    },
+                    false);
+
+    @Test
+    void aSingleGroupIsAwaitedUntilItsNodeHasReported() throws IOException {
+        assertThatThrownBy(() -> selector.selectSingleGroups(USED, id -> id == SECOND))
+                .isInstanceOf(IOException.class);
+
+        assertThat(selector.selectSingleGroups(USED, _ -> true)).isEqualTo(USED);
+    }
+
+    @Test
+    void aSingleGroupIsOmittedIfItsNodeStaysDown() throws IOException {
+        nowNanos += TimeUnit.SECONDS.toNanos(10);
+
+        assertThat(selector.selectSingleGroups(USED, id -> id == SECOND)).containsExactly(SECOND);
+    }
+}
