@@ -28,16 +28,19 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 
 /// Tests that clients continue with the next leader after a queue's leadership is transferred or
 /// its leader stops.
@@ -188,6 +191,44 @@ class LeaderChangeTest {
                         transferLeadership(time);
                     }
                 });
+    }
+
+    /// Thousands of deliveries are not logged as settled yet when the leadership moves.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void fastAutoAckConsumersGetEachMessageOnce(int consumers) throws Exception {
+        int backlog = 6_000;
+        nodes.promoteAllToVoters();
+        MessagingTestNode first = nodes.node(1);
+        QueueView queue = first.declare("fast");
+        QueueSession session = first.messaging.openSession(eventLoop, "client");
+        Queue<Long> delivered = new ConcurrentLinkedQueue<>();
+        var listener =
+                new RecordingListener() {
+                    @Override
+                    public void onDelivery(QueueConsumer consumer, Delivery delivery) {
+                        delivered.add(delivery.message().body().getLong());
+                    }
+                };
+        for (int i = 0; i < consumers; i++) {
+            var spec = new ConsumerSpec("c" + i, true, false, 0, 0, null, new StreamOffset.Next());
+            eventLoop.execute(() -> session.consume(queue, spec, listener));
+        }
+        for (int round = 0; round < 4; round++) {
+            long from = (long) round * backlog;
+            eventLoop.execute(
+                    () ->
+                            LongStream.range(from, from + backlog)
+                                    .forEach(number -> publish(session, queue, number)));
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> delivered.size() >= from + backlog / 2);
+            transferLeadership(round);
+        }
+
+        await().atMost(TIMEOUT).until(() -> Set.copyOf(delivered).size() == 4 * backlog);
+        assertThat(delivered.size()).isEqualTo(4 * backlog);
+        assertThat(problems).isEmpty();
     }
 
     /// Each transfer follows a delivery sooner than the leader logs its settlement.

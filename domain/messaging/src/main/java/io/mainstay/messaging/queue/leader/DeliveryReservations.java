@@ -12,7 +12,7 @@ import java.util.Map;
 final class DeliveryReservations {
 
     /// A reservation covers this many messages, and is renewed when half of it is used.
-    private static final long RESERVE_AHEAD = 8_192;
+    static final int RESERVE_AHEAD = 8_192;
 
     private final QueueDispatcher dispatcher;
     private final long queue;

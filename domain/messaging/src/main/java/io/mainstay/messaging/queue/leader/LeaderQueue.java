@@ -508,6 +508,11 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return state != null && state.contains(sequence);
     }
 
+    /// See [QueueState#skipSettled].
+    long skipSettled(long sequence) {
+        return state == null ? sequence : state.skipSettled(sequence);
+    }
+
     /// Settles a message whose dead letter is stored.
     void onDeadLettered(long sequence) {
         settlements.add(sequence);

@@ -64,7 +64,11 @@ final class QueueSubscriptions {
         queue.attachSession(consumer.outbox);
         long[] acknowledged = resume.acknowledged();
         for (int i = 0; i < acknowledged.length; i += 2) {
-            queue.settle(consumer, acknowledged[i], acknowledged[i + 1], Settlement.ACK);
+            // Most of these acks are logged, and every consumer reports thousands.
+            long first = queue.skipSettled(acknowledged[i]);
+            if (first <= acknowledged[i + 1]) {
+                queue.settle(consumer, first, acknowledged[i + 1], Settlement.ACK);
+            }
         }
         queue.restoreUnacked(consumer, resume.unacked(), previous);
         if (previous != null) {

@@ -20,6 +20,11 @@ public record ResumeState(
         long[] unacked,
         long[] acknowledged) {
 
+    /// The automatic acks that a leader may not have logged are among this many latest sequences
+    /// of a priority. It delivers only within a logged reservation, and logs all earlier
+    /// settlements with each reservation.
+    public static final int UNLOGGED_ACK_WINDOW = DeliveryReservations.RESERVE_AHEAD;
+
     @Nullable QueueConsumerState previousState() {
         return consumer instanceof ConsumerHandle handle ? handle.state() : null;
     }

@@ -1,22 +1,26 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.leader.NumberRanges;
+import io.mainstay.messaging.queue.leader.ResumeState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /// Tracks a client's unacked messages in one queue. Also keeps its recent acks, because a leader
 /// that fails may not have logged them. Event loop only.
 final class ClientUnacked {
 
-    /// The number of ack records kept. A leader logs acks within milliseconds.
+    /// The number of ack records that are kept whatever their sequences.
     private static final int MAX_RECENT_ACKS = 64;
 
     /// A growing range drops its oldest sequences beyond this length.
-    private static final int MAX_RANGE_LENGTH = 1_024;
+    private static final int MAX_RANGE_LENGTH = ResumeState.UNLOGGED_ACK_WINDOW;
 
     private static final long[] NONE = {};
 
@@ -24,6 +28,10 @@ final class ClientUnacked {
 
     /// Acked ranges, as pairs of first and last sequence.
     private final ArrayDeque<long[]> recentAcks = new ArrayDeque<>(2);
+
+    /// The acks before those, by priority. Consumers that compete for a queue need them, because
+    /// their sequences are not consecutive.
+    private Map<Integer, AckWindow> earlierAcks = Map.of();
 
     void add(long sequence) {
         unacked.add(sequence);
@@ -87,9 +95,26 @@ final class ClientUnacked {
 
     private void addRecent(long[] settled) {
         if (recentAcks.size() == MAX_RECENT_ACKS) {
-            recentAcks.remove();
+            long[] oldest = recentAcks.remove();
+            for (int i = 0; i < oldest.length; i += 2) {
+                windowOf(oldest[i])
+                        .add(
+                                MessageSequence.number(oldest[i]),
+                                MessageSequence.number(oldest[i + 1]));
+            }
         }
         recentAcks.add(settled);
+    }
+
+    private AckWindow windowOf(long sequence) {
+        int priority = MessageSequence.priority(sequence);
+        AckWindow window = earlierAcks.get(priority);
+        if (window == null) {
+            window = new AckWindow(MessageSequence.number(sequence));
+            earlierAcks = new TreeMap<>(earlierAcks);
+            earlierAcks.put(priority, window);
+        }
+        return window;
     }
 
     /// Returns the unacked messages that the next leader must restore, as pairs of first and last
@@ -101,6 +126,12 @@ final class ClientUnacked {
     /// Returns the recent acks in the same format. They are valid even if the message has another
     /// owner by then.
     long[] recentAckRanges() {
-        return recentAcks.stream().flatMapToLong(LongStream::of).toArray();
+        LongStream.Builder ranges = LongStream.builder();
+        earlierAcks.forEach(
+                (priority, window) ->
+                        window.forEachRange(
+                                number -> ranges.add(MessageSequence.of(priority, number))));
+        recentAcks.forEach(record -> LongStream.of(record).forEach(ranges));
+        return ranges.build().toArray();
     }
 }

@@ -91,6 +91,16 @@ public final class QueueState {
         return getOrCreateLevel(MessageSequence.priority(sequence));
     }
 
+    /// Returns `sequence`, or the oldest unsettled message of its priority if that is later.
+    public long skipSettled(long sequence) {
+        int priority = MessageSequence.priority(sequence);
+        PriorityLevel level = levels.get(priority);
+        long number = MessageSequence.number(sequence);
+        return level == null
+                ? sequence
+                : MessageSequence.of(priority, Math.max(number, level.floor()));
+    }
+
     private PriorityLevel getOrCreateLevel(int level) {
         return levels.computeIfAbsent(
                 level, number -> new PriorityLevel(store, memory, chunkedBodies));
