@@ -87,7 +87,10 @@ final class ClientUnacked {
         if (last != null && last[last.length - 1] + 1 == first) {
             // The common case: acks arrive in order.
             last[last.length - 1] = end;
-            last[last.length - 2] = Math.max(last[last.length - 2], end - MAX_RANGE_LENGTH);
+            // Sequences of priority 128 start at `Long.MIN_VALUE`, so compare the difference.
+            if (end - last[last.length - 2] > MAX_RANGE_LENGTH) {
+                last[last.length - 2] = end - MAX_RANGE_LENGTH;
+            }
         } else {
             addRecent(new long[] {first, end});
         }
