@@ -96,9 +96,15 @@ class KafkaBrokersTest {
     }
 
     private void produce(String topic) throws Exception {
+        produce(topic, true);
+    }
+
+    private void produce(String topic, boolean isIdempotent) throws Exception {
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(
-                        client("acks", "all"), new StringSerializer(), new StringSerializer())) {
+                        client("acks", "all", "enable.idempotence", isIdempotent),
+                        new StringSerializer(),
+                        new StringSerializer())) {
             for (int i = 0; i < RECORDS; i++) {
                 producer.send(new ProducerRecord<>(topic, topic + i)).get();
             }
@@ -140,7 +146,8 @@ class KafkaBrokersTest {
                 consume("before");
 
                 node.kill();
-                produce("before");
+                // A broker that has not assigned a producer id yet needs ZooKeeper for it.
+                produce("before", false);
                 node.restart();
                 admin.createTopics(List.of(new NewTopic("after", 2, (short) 2))).all().get();
                 produce("after");
