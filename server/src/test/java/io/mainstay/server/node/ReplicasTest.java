@@ -155,9 +155,11 @@ class ReplicasTest {
         return node.groups().group(queue.group()).status();
     }
 
+    /// A queue's new leader also needs a majority of `meta`, to read the topology.
     private static boolean allVote(NodeCore node) {
-        return node.groups().hosted(GroupKind.DATA).stream()
-                .allMatch(group -> group.status().voters().size() == 3);
+        return node.groups().meta().status().voters().size() == 3
+                && node.groups().hosted(GroupKind.DATA).stream()
+                        .allMatch(group -> group.status().voters().size() == 3);
     }
 
     @Test
