@@ -58,7 +58,7 @@ class ZooKeeperLimitsTest {
                 NodeProcess.start(
                         home,
                         "coordination.container-sweep-ms=3000",
-                        "coordination.max-tree-bytes=48MiB",
+                        "coordination.max-tree-bytes=56MiB",
                         "coordination.max-request-bytes=2MiB");
     }
 
