@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -58,18 +59,27 @@ class LauncherTest {
 
     private static String launchedCommand(Path program, String collector, List<String> command)
             throws Exception {
+        return launchedCommand(program, Map.of("MAINSTAY_COLLECTOR", collector), command);
+    }
+
+    /// The launcher reads the container's limit from `cgroup` in the program's directory.
+    private static String launchedCommand(
+            Path program, Map<String, String> variables, List<String> command) throws Exception {
         Path java = program.resolve("runtime/bin/java");
         if (!Files.exists(java)) {
             Files.createDirectories(java.getParent());
             Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
             Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
             Files.createDirectories(program.resolve("bin"));
-            Files.copy(LAUNCHER, program.resolve("bin/mainstay"));
+            Files.writeString(
+                    program.resolve("bin/mainstay"),
+                    Files.readString(LAUNCHER).replace("/sys/fs/cgroup", program + "/cgroup"));
         }
         ProcessBuilder launch =
                 new ProcessBuilder("sh", program.resolve("bin/mainstay").toString());
         launch.command().addAll(command);
-        launch.environment().put("MAINSTAY_COLLECTOR", collector);
+        launch.environment().keySet().removeIf(name -> name.contains("JAVA"));
+        launch.environment().putAll(variables);
         Process process = launch.redirectErrorStream(true).start();
         String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isEqualTo(told.startsWith("mainstay: ") ? 2 : 0);
@@ -111,5 +121,63 @@ class LauncherTest {
         assertThat(launchedCommand(program, "epsilon"))
                 .isEqualTo(
                         "mainstay: invalid MAINSTAY_COLLECTOR 'epsilon' (allowed: auto, serial, g1, z)\n");
+    }
+
+    private static String startWithMemory(Path program, String size) throws Exception {
+        return launchedCommand(program, Map.of("MAINSTAY_MEMORY", size), List.of("start"));
+    }
+
+    @Test
+    void oneFigureSizesTheHeapAndDirectMemory(@TempDir Path program) throws Exception {
+        for (String size : List.of("2g", "2G", "2Gi", "2GiB", "2048m", "2048MiB")) {
+            assertThat(startWithMemory(program, size))
+                    .contains("-Xmx849m -XX:MaxDirectMemorySize=849m");
+        }
+        for (String size :
+                List.of(
+                        "2",
+                        "1.5g",
+                        "g",
+                        "02g",
+                        "511m",
+                        "2 g",
+                        "-2g",
+                        "99999999999999999999g",
+                        "2g;x",
+                        "*")) {
+            assertThat(startWithMemory(program, size))
+                    .startsWith("mainstay: invalid MAINSTAY_MEMORY '" + size + "'");
+        }
+        assertThat(
+                        launchedCommand(
+                                program,
+                                Map.of("MAINSTAY_MEMORY", "2g", "MAINSTAY_JAVA_OPTS", "-Xmx1g"),
+                                List.of("start")))
+                .startsWith("mainstay: invalid MAINSTAY_MEMORY");
+    }
+
+    @Test
+    void theLimitOfAContainerSizesANodeWithoutSettings(@TempDir Path program) throws Exception {
+        Path version1 =
+                Files.createDirectories(program.resolve("cgroup/memory"))
+                        .resolve("memory.limit_in_bytes");
+        Path version2 = program.resolve("cgroup/memory.max");
+        assertThat(startWithMemory(program, "")).doesNotContain("-Xmx");
+        Files.writeString(version1, "9223372036854771712\n");
+        assertThat(startWithMemory(program, "")).doesNotContain("-Xmx");
+        Files.writeString(version1, (1L << 30) + "\n");
+        assertThat(startWithMemory(program, "")).contains("-Xmx388m");
+        Files.writeString(version2, "max\n");
+        assertThat(startWithMemory(program, "")).doesNotContain("-Xmx");
+        Files.writeString(version2, (2L << 30) + "\n");
+        assertThat(startWithMemory(program, "")).contains("-Xmx849m");
+
+        assertThat(startWithMemory(program, "1g")).contains("-Xmx388m");
+        assertThat(
+                        launchedCommand(
+                                program,
+                                Map.of("MAINSTAY_JAVA_OPTS", "-XX:MaxRAMPercentage=40"),
+                                List.of("start")))
+                .doesNotContain("-Xmx");
     }
 }

@@ -42,6 +42,7 @@ public final class ConfigLoader {
                     "MAINSTAY_CONFIG",
                     "MAINSTAY_JAVA_HOME",
                     "MAINSTAY_COLLECTOR",
+                    "MAINSTAY_MEMORY",
                     "MAINSTAY_JAVA_OPTS");
 
     private static final Pattern SERVICE_LINK =
