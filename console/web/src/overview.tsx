@@ -6,7 +6,7 @@ import { useLive } from "./live";
 import { protectedScopes, NoService } from "./banners";
 import { TimeRangeTitle, useMetricHistory } from "./time-range";
 import { Plot } from "./plot";
-import { StoredState } from "./stored-state";
+import { MemoryUse } from "./memory-use";
 import { ProtocolCards } from "./protocols";
 
 const perSecond = (n: number) => figure(n) + "/s";
@@ -87,7 +87,7 @@ export function Overview() {
         />
       </div>
       <RaftGroups groups={overview.groups} />
-      <StoredState memory={overview.memory} />
+      <MemoryUse memory={overview.memory} />
     </>
   );
 }

@@ -541,14 +541,22 @@ export interface Memory {
   stores: {
     [k: string]: MemoryUse;
   };
+  buffers: MemoryUse;
+  direct: MemoryUse;
+  /**
+   * The pools that hold memory, by name. Those on the heap share `buffers`, and the others `direct`.
+   */
+  pools: {
+    [k: string]: MemoryUse;
+  };
 }
 /**
- * The estimated heap of stored state.
+ * The estimated memory of stored state or of buffers.
  */
 export interface MemoryUse {
   usedBytes: number;
   /**
-   * The size above which writes that add data are rejected.
+   * The size above which requests that need more wait or are rejected.
    */
   limitBytes: number;
 }

@@ -2,6 +2,7 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
@@ -25,13 +27,13 @@ import javax.tools.ToolProvider;
 /// Checks the package dependencies that Maven's module dependencies cannot enforce.
 class ArrowsTest {
 
-    private static final DependencyRules RULES =
-            new DependencyRules(
-                    new ClassFileImporter()
-                            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                            .withImportOption(location -> !location.contains("-tests.jar"))
-                            .importPackages("io.mainstay"),
-                    "io.mainstay");
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter()
+                    .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                    .withImportOption(location -> !location.contains("-tests.jar"))
+                    .importPackages("io.mainstay");
+
+    private static final DependencyRules RULES = new DependencyRules(CLASSES, "io.mainstay");
 
     /// Sources that violate every rule.
     private static final Map<String, String> VIOLATIONS =
@@ -81,6 +83,29 @@ class ArrowsTest {
                         rule ->
                                 DynamicTest.dynamicTest(
                                         rule.getKey(), () -> RULES.check(rule.getValue())));
+    }
+
+    @Test
+    void onlyTheRootOfTheMemoryTreeReadsTheLimitsOfTheJvm() {
+        assertThat(
+                        CLASSES.stream()
+                                .filter(
+                                        type ->
+                                                type.getCodeUnitAccessesFromSelf().stream()
+                                                        .anyMatch(
+                                                                access ->
+                                                                        Set.of(
+                                                                                                "maxMemory",
+                                                                                                "maxDirectMemory")
+                                                                                        .contains(
+                                                                                                access
+                                                                                                        .getName())
+                                                                                && !access.getTargetOwner()
+                                                                                        .getPackageName()
+                                                                                        .startsWith(
+                                                                                                "io.mainstay")))
+                                .map(JavaClass::getSimpleName))
+                .containsExactly("JvmMemory");
     }
 
     @Test

@@ -63,6 +63,11 @@ class ReferencePagesTest {
     }
 
     @Test
+    void theMemoryPageIsUpToDate() throws IOException {
+        isUpToDate("reference/memory.md", MemoryReferencePage.render());
+    }
+
+    @Test
     void theCommandPagesAreUpToDate() throws IOException {
         Map<String, String> pages = CommandReferencePage.render(program());
         for (Map.Entry<String, String> page : pages.entrySet()) {

@@ -2,17 +2,18 @@ package io.mainstay.common.memory;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
-/// Divides the memory for stored state among the stores of a node; available from `NodeServices`.
-/// Thread-safe.
+/// Divides the memory of a node; available from `Platform` and `NodeServices`. Thread-safe.
 ///
 /// ```
 /// smallest heap of the cluster → stored state → one StoreMemory for each StoreKind
+/// the rest of this node's heap, and its direct memory → one MemoryPool for each PoolKind
 /// ```
 /// Each store has a guaranteed minimum, which the others cannot borrow. Above it, a store may grow
 /// while it is smaller than [#SIZE_PER_FREE_BYTE] times the free memory (dynamic thresholds, as in
 /// the shared buffers of network switches). So the largest store is rejected first, and leaves
-/// room for the smaller ones.
+/// room for the smaller ones. The pools yield to the stores; see [PoolBalancer].
 public final class MemoryTree {
 
     /// The default share of stored state. A replica holds the old and the new state while it installs
@@ -24,14 +25,16 @@ public final class MemoryTree {
 
     private static final int SIZE_PER_FREE_BYTE = 16;
 
-    private final long heapBytes;
+    private final JvmMemory jvm;
+    private final PoolBalancer pools;
     private final long configuredStateBytes;
     private final List<StoreMemory> stores;
     private volatile long peerHeapBytes = Long.MAX_VALUE;
 
     /// @param stateBytes the memory for stored state; 0 for [#STATE_PERCENT] of the smallest heap
-    public MemoryTree(long heapBytes, long stateBytes) {
-        this.heapBytes = heapBytes;
+    public MemoryTree(JvmMemory jvm, long stateBytes) {
+        this.jvm = jvm;
+        this.pools = new PoolBalancer(jvm);
         this.configuredStateBytes = stateBytes;
         this.stores =
                 Arrays.stream(StoreKind.values()).map(kind -> new StoreMemory(this, kind)).toList();
@@ -39,7 +42,25 @@ public final class MemoryTree {
 
     /// Returns a tree for this JVM's heap. See the constructor.
     public static MemoryTree ofJvm(long stateBytes) {
-        return new MemoryTree(Runtime.getRuntime().maxMemory(), stateBytes);
+        return new MemoryTree(JvmMemory.current(), stateBytes);
+    }
+
+    public JvmMemory jvm() {
+        return jvm;
+    }
+
+    public PoolBalancer pools() {
+        return pools;
+    }
+
+    public MemoryPool pool(PoolKind kind) {
+        return Objects.requireNonNull(pools.byKind().get(kind));
+    }
+
+    /// Adapts the pools to the stored state, shrinks caches and wakes waiters. Call it periodically,
+    /// without a lock.
+    public void maintain() {
+        pools.maintain(stateUsedBytes());
     }
 
     /// Sets the smallest heap among the other nodes; `Long.MAX_VALUE` if none is known.
@@ -49,11 +70,11 @@ public final class MemoryTree {
 
     /// Returns this node's max heap.
     public long heapBytes() {
-        return heapBytes;
+        return jvm.heapBytes();
     }
 
     public long smallestHeapBytes() {
-        return Math.min(heapBytes, peerHeapBytes);
+        return Math.min(heapBytes(), peerHeapBytes);
     }
 
     public List<StoreMemory> stores() {

@@ -20,7 +20,7 @@ class MemoryTreeTest {
     private static final long HEAP_BYTES = 512 * MIB;
     private static final long STEP_BYTES = 50_000;
 
-    private final MemoryTree tree = new MemoryTree(HEAP_BYTES, 0);
+    private final MemoryTree tree = new MemoryTree(JvmMemory.ofHeap(HEAP_BYTES), 0);
     private final Map<StoreKind, Long> sizes = new EnumMap<>(StoreKind.class);
 
     MemoryTreeTest() {

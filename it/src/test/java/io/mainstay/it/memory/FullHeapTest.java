@@ -33,7 +33,7 @@ class FullHeapTest {
     @TempDir Path home;
     private final FullStores stores = new FullStores();
 
-    private static List<String> flags(int heapMib, String collector) {
+    static List<String> flags(int heapMib, String collector) {
         return List.of(
                 "-Xmx" + heapMib + "m",
                 "-XX:-UseSerialGC",

@@ -1,11 +1,13 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.PayloadStore.Chunk;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits and layout of commands that do not fit one entry. One instance for each node;
 /// thread-safe.
@@ -36,22 +38,18 @@ public final class LargeCommands {
     /// Payload bytes in one entry. Part of the stored format.
     static final int CHUNK_BYTES = 1 << 20;
 
-    /// Payloads in flight take at most this fraction of the heap.
-    private static final int HEAP_FRACTION = 8;
-
     private final int chunkBytes;
-    private final long maxReservedBytes;
-    private final AtomicLong reservedBytes = new AtomicLong();
+    private final MemoryPool memory;
 
     /// @param chunkBytes the same on every node of a cluster; only tests use another value than
     ///     [#CHUNK_BYTES]
-    LargeCommands(int chunkBytes, long maxReservedBytes) {
+    LargeCommands(int chunkBytes, MemoryPool memory) {
         this.chunkBytes = chunkBytes;
-        this.maxReservedBytes = maxReservedBytes;
+        this.memory = memory;
     }
 
-    public static LargeCommands withDefaults() {
-        return new LargeCommands(CHUNK_BYTES, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+    public static LargeCommands in(MemoryTree tree) {
+        return new LargeCommands(CHUNK_BYTES, tree.pool(PoolKind.LARGE_COMMANDS));
     }
 
     public int chunkBytes() {
@@ -60,28 +58,20 @@ public final class LargeCommands {
 
     /// Reserves heap for a payload. A single payload is always admitted, whatever its size.
     public boolean reserve(int bytes) {
-        while (true) {
-            long before = reservedBytes.get();
-            if (before > 0 && before + bytes > maxReservedBytes) {
-                return false;
-            }
-            if (reservedBytes.compareAndSet(before, before + bytes)) {
-                return true;
-            }
-        }
+        return memory.tryAdd(bytes, 0);
     }
 
     /// Counts a payload that is in the heap already, even beyond the limit.
     void reserveAnyway(int bytes) {
-        reservedBytes.addAndGet(bytes);
+        memory.add(bytes);
     }
 
     public void release(int bytes) {
-        reservedBytes.addAndGet(-bytes);
+        memory.release(bytes);
     }
 
     long reservedBytes() {
-        return reservedBytes.get();
+        return memory.usedBytes();
     }
 
     /// The outcome for a payload that [#reserve] did not admit.
@@ -89,7 +79,7 @@ public final class LargeCommands {
         return new ProposalOutcome.Rejected(
                 ProposalOutcome.Reason.OVERLOADED,
                 "Write of %d bytes rejected: large writes in flight take %d of %d bytes; retry"
-                        .formatted(bytes, reservedBytes.get(), maxReservedBytes));
+                        .formatted(bytes, memory.usedBytes(), memory.limitBytes()));
     }
 
     /// Whether a payload of that length spans several entries.

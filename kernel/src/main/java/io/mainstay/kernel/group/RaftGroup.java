@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.memory.MemoryTree;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -96,7 +98,7 @@ public interface RaftGroup {
 
     /// Returns the memory budget that all large commands of this node share.
     default LargeCommands largeCommands() {
-        return LargeCommands.withDefaults();
+        return LargeCommands.in(MemoryTree.ofJvm(0));
     }
 
     /// Whether the cluster's format level allows [large commands][LargeCommands]. It does not

@@ -137,7 +137,12 @@ public final class RaftGroups implements AutoCloseable {
             PeerLink link)
             throws IOException {
         return new RaftGroups(
-                config, platform, journal, machines, migration, new GroupWiring(link));
+                config,
+                platform,
+                journal,
+                machines,
+                migration,
+                new GroupWiring(link, platform.memory()));
     }
 
     /// Opens a directory of the current format, or creates one.

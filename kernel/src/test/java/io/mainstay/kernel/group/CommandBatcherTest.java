@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.group.CommandBatcher.Chain;
 
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class CommandBatcherTest {
     private static final class FakeGroup implements RaftGroup {
         private final Deque<Proposal> inFlight = new ArrayDeque<>();
 
-        private final LargeCommands large = new LargeCommands(LargeCommands.CHUNK_BYTES, 3 << 20);
+        private final LargeCommands large =
+                new LargeCommands(LargeCommands.CHUNK_BYTES, MemoryPool.withLimit(3 << 20));
 
         @Override
         public LargeCommands largeCommands() {

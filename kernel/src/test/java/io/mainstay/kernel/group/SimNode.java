@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.EngineTimeouts;
@@ -458,7 +459,9 @@ public final class SimNode {
 
         /// Room for a few payloads, so that some are rejected.
         private final LargeCommands large =
-                new LargeCommands(simulation.mix.chunkBytes, 30L * simulation.mix.chunkBytes);
+                new LargeCommands(
+                        simulation.mix.chunkBytes,
+                        MemoryPool.withLimit(30L * simulation.mix.chunkBytes));
 
         /// Differs between nodes, and after a restart.
         private final ShardLayout layout = new ShardLayout(1 + random.nextInt(2));
@@ -485,7 +488,7 @@ public final class SimNode {
         /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
         public PayloadCache newPayloadCache() {
-            return new PayloadCache(8_000, 3);
+            return new PayloadCache(MemoryPool.withLimit(8_000), 3);
         }
 
         @Override

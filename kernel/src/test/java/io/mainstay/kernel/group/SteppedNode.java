@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.PayloadCache;
@@ -211,7 +212,7 @@ public final class SteppedNode {
         /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
         public PayloadCache newPayloadCache() {
-            return new PayloadCache(8_000, 3);
+            return new PayloadCache(MemoryPool.withLimit(8_000), 3);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.mainstay.platform.real;
 
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
@@ -16,12 +17,17 @@ public final class RealPlatform {
 
     /// @param dataDirectory created if missing, with owner-only permissions
     public static Platform at(Path dataDirectory) throws IOException {
+        return at(dataDirectory, MemoryTree.ofJvm(0));
+    }
+
+    public static Platform at(Path dataDirectory, MemoryTree memory) throws IOException {
         long seed = ByteBuffer.wrap(Secrets.bytes(Long.BYTES)).getLong();
         return new Platform(
                 new SystemClock(),
                 threadSafe(new SplittableRandom(seed)),
                 new FileDisk(dataDirectory),
-                new SystemThreads());
+                new SystemThreads(),
+                memory);
     }
 
     /// Without the lock, two threads could draw the same id.

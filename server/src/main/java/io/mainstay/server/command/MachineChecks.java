@@ -1,5 +1,7 @@
 package io.mainstay.server.command;
 
+import io.mainstay.common.memory.JvmMemory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ final class MachineChecks {
     static List<DoctorFinding> checkAll() {
         List<DoctorFinding> findings = new ArrayList<>();
         findings.add(checkJdk(Runtime.version().feature()));
-        findings.add(checkHeap(Runtime.getRuntime().maxMemory()));
+        findings.add(checkHeap(JvmMemory.current().heapBytes()));
         findings.add(checkProcessors(Runtime.getRuntime().availableProcessors()));
         findings.add(checkOpenFiles(readLimits()));
         findings.add(checkClock(Instant.now()));

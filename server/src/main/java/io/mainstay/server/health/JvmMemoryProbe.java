@@ -1,6 +1,7 @@
 package io.mainstay.server.health;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.JvmMemory;
 import io.netty.util.internal.PlatformDependent;
 
 import java.lang.management.BufferPoolMXBean;
@@ -45,7 +46,7 @@ public final class JvmMemoryProbe implements MemoryProbe {
                         old.getCollectionUsage(),
                         "no collection usage for memory pool %s",
                         old.getName());
-        long max = live.getMax() > 0 ? live.getMax() : Runtime.getRuntime().maxMemory();
+        long max = live.getMax() > 0 ? live.getMax() : JvmMemory.current().heapBytes();
         // Netty counts its own buffers against the same limit, and returns -1 if it does not count
         // them.
         long direct = Math.max(PlatformDependent.usedDirectMemory(), buffers.getMemoryUsed());
@@ -54,7 +55,7 @@ public final class JvmMemoryProbe implements MemoryProbe {
                 live.getUsed(),
                 max,
                 direct,
-                PlatformDependent.maxDirectMemory());
+                JvmMemory.current().directBytes());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.head.base.status.MemoryJson;
@@ -48,6 +49,23 @@ public final class MemoryMonitor {
                             .withLabel("store", name),
                     store::limitBytes);
         }
+        memory.pools()
+                .byKind()
+                .forEach(
+                        (kind, pool) -> {
+                            meters.gauge(
+                                    bytes(
+                                                    "mainstay.memory.pool.used",
+                                                    "Estimated memory of one kind of buffer or cache")
+                                            .withLabel("pool", kind.externalName()),
+                                    pool::usedBytes);
+                            meters.gauge(
+                                    bytes(
+                                                    "mainstay.memory.pool.limit",
+                                                    "Size that a pool may have beside the others")
+                                            .withLabel("pool", kind.externalName()),
+                                    pool::limitBytes);
+                        });
         checks.addNodeCheck(
                 "state-near-limit",
                 "The memory for stored state is nearly full, and writes that grow these stores are rejected next",
@@ -85,12 +103,26 @@ public final class MemoryMonitor {
                     store.kind().externalName(),
                     new MemoryUseJson(store.usedBytes(), store.limitBytes()));
         }
+        PoolBalancer pools = memory.pools();
+        Map<String, MemoryUseJson> usedPools = new LinkedHashMap<>();
+        pools.byKind()
+                .forEach(
+                        (kind, pool) -> {
+                            if (pool.usedBytes() != 0) {
+                                usedPools.put(
+                                        kind.externalName(),
+                                        new MemoryUseJson(pool.usedBytes(), pool.limitBytes()));
+                            }
+                        });
         Runtime runtime = Runtime.getRuntime();
         return new MemoryJson(
                 liveBytes.getAsLong(),
                 runtime.totalMemory() - runtime.freeMemory(),
                 memory.heapBytes(),
                 new MemoryUseJson(memory.stateUsedBytes(), memory.stateLimitBytes()),
-                stores);
+                stores,
+                new MemoryUseJson(pools.heapUsedBytes(), pools.heapLimitBytes()),
+                new MemoryUseJson(pools.directUsedBytes(), pools.directLimitBytes()),
+                usedPools);
     }
 }

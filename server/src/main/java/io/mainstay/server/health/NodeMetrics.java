@@ -5,6 +5,7 @@ import com.sun.management.ThreadMXBean;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.common.LatencyHistogram;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.rpc.GrpcServer;
 import io.mainstay.head.web.WebServer;
@@ -49,7 +50,7 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
     private final MetricFamilies families;
 
     /// @param maxSeries the max number of series of each [Family]
-    public NodeMetrics(RaftGroups groups, Journal journal, int maxSeries) {
+    public NodeMetrics(RaftGroups groups, Journal journal, MemoryTree memory, int maxSeries) {
         families = new MetricFamilies(meters.getPrometheusRegistry(), maxSeries);
         gauge(
                 Metric.of(
@@ -75,7 +76,7 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
         ListenerLimitMetrics limits = new ListenerLimitMetrics(this);
         WebServer.registerLimits(limits);
         GrpcServer.registerLimits(limits);
-        limits.unreadOutput();
+        limits.memory(memory);
         FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
                 .description("Bytes of old messages rewritten to free journal segments")
                 .baseUnit("bytes")

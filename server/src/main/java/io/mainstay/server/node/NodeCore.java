@@ -138,7 +138,8 @@ public record NodeCore(
         if (problem.isPresent()) {
             throw new NodeStartException(problem.get());
         }
-        Platform platform = RealPlatform.at(config.dataDir());
+        MemoryTree memory = MemoryTree.ofJvm(config.values().number("memory.state-bytes"));
+        Platform platform = RealPlatform.at(config.dataDir(), memory);
         Closeable lock = platform.disk().tryLock("lock");
         if (lock == null) {
             throw new NodeStartException(
@@ -157,7 +158,6 @@ public record NodeCore(
                                 config.journal().segmentBytes(), config.journal().watermarkBytes()),
                         platform);
         parts.add(journal);
-        MemoryTree memory = MemoryTree.ofJvm(config.values().number("memory.state-bytes"));
         services.register(MemoryTree.class, memory);
         ClusterManager cluster =
                 ClusterManager.open(
@@ -333,6 +333,7 @@ public record NodeCore(
                         services.get(PeerRpc.class),
                         platform.clock());
         services.register(ServiceRuntime.class, runtime);
+        runtime.every(ServiceRuntime.TICK, services.get(MemoryTree.class)::maintain);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);
         DirectoryFormatMarker marker =

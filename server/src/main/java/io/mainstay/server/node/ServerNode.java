@@ -178,6 +178,7 @@ public final class ServerNode implements StartedNode {
                 new NodeMetrics(
                         core.groups(),
                         core.journal(),
+                        core.platform().memory(),
                         config.values().intValue("metrics.max-series"));
         parts.add(metrics);
         SegmentMonitor.register(
@@ -296,7 +297,7 @@ public final class ServerNode implements StartedNode {
         ClusterTrafficCollector.start(
                 services,
                 core.cluster().name(),
-                new TrafficMonitor(core.platform().clock(), metrics));
+                new TrafficMonitor(core.platform().clock(), core.platform().memory(), metrics));
         registerOutboundServices(config, core, vertx);
         heads.start(
                 config.modules().heads(),

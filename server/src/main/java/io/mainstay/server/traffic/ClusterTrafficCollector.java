@@ -1,6 +1,7 @@
 package io.mainstay.server.traffic;
 
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.base.traffic.ClusterTraffic.Reports;
 import io.mainstay.head.base.traffic.ConnectionSnapshot;
@@ -27,8 +28,7 @@ import java.util.function.BooleanSupplier;
 public final class ClusterTrafficCollector implements ClusterTraffic {
 
     /// Bounds the heap of one request. The nodes share it equally.
-    private static final int MAX_ITEMS =
-            (int) Math.min(100_000, Runtime.getRuntime().maxMemory() / (8 << 10));
+    private static final int MAX_ITEMS = HeapLimit.TRAFFIC_ITEMS.intValue();
 
     private final PeerRpc rpc;
     private final String nodeName;

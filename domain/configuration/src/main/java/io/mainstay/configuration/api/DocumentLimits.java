@@ -1,5 +1,7 @@
 package io.mainstay.configuration.api;
 
+import io.mainstay.common.memory.HeapLimit;
+
 /// The built-in limits of documents. Those of the total size are settings.
 public final class DocumentLimits {
     public static final int MAX_CONTENT_BYTES = 1 << 20;
@@ -11,10 +13,8 @@ public final class DocumentLimits {
 
     public static final int MAX_BATCH_DOCUMENTS = 10_000;
 
-    /// Shrinks with the heap, which holds about six copies of an import until it is applied. Only the
-    /// node that receives the request enforces it.
-    public static final int MAX_BATCH_BYTES =
-            Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4 << 20, 32 << 20);
+    /// Only the node that receives the request enforces it.
+    public static final int MAX_BATCH_BYTES = HeapLimit.DOCUMENT_IMPORT.intValue();
 
     /// For each document. The state machine enforces it, so a change needs a format level.
     public static final int MAX_GRAY_VERSIONS = 10;

@@ -7,6 +7,7 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.configuration.api.DocumentOutcome;
@@ -132,7 +133,7 @@ public final class ConfigurationDomain implements Domain {
                         Map.of());
         return new DocumentService.Policy(
                 new DocumentMemory(memory, machine::view, configured)::bounds,
-                memory.heapBytes() / 8,
+                memory.pool(PoolKind.DOCUMENT_LISTENERS),
                 context.services()
                         .get(NamespaceQuota.Lookup.class)
                         .of(Quota.DOCUMENTS.externalName()),

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.service;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentKey;
@@ -45,18 +46,18 @@ final class DocumentListenerTable {
 
     private final Supplier<DocumentView> views;
     private final BooleanSupplier isInSync;
-    private final long maxBytes;
+    private final MemoryPool memory;
     private final Map<DocumentKey, LinkedHashSet<Subscription>> byKey = new HashMap<>();
     private final Set<Subscription> deferred = new LinkedHashSet<>();
     private final LongAdder notifications = new LongAdder();
     private int size;
-    private long bytes;
 
-    /// @param maxBytes for the estimated heap of all subscriptions
-    DocumentListenerTable(Supplier<DocumentView> views, BooleanSupplier isInSync, long maxBytes) {
+    /// @param memory for the estimated heap of all subscriptions
+    DocumentListenerTable(
+            Supplier<DocumentView> views, BooleanSupplier isInSync, MemoryPool memory) {
         this.views = views;
         this.isInSync = isInSync;
-        this.maxBytes = maxBytes;
+        this.memory = memory;
     }
 
     DocumentListener open(DocumentClient client, Consumer<DocumentKey> onChange) {
@@ -148,7 +149,7 @@ final class DocumentListenerTable {
         }
         Subscription subscription = listener.subscriptions.get(key);
         if (subscription == null) {
-            if (bytes >= maxBytes
+            if (memory.isFull()
                     || charsOf(key) > MAX_KEY_CHARS
                     || listener.subscriptions.size() >= DocumentLimits.MAX_KEYS_PER_LISTENER) {
                 return DocumentListener.Status.LIMIT;
@@ -171,7 +172,7 @@ final class DocumentListenerTable {
         // The subscriptions of a document share one key object.
         Subscription added =
                 new Subscription(listener, others.isEmpty() ? key : others.getFirst().key);
-        bytes += SUBSCRIPTION_BYTES + (others.isEmpty() ? bytesOf(key) : 0);
+        memory.add(SUBSCRIPTION_BYTES + (others.isEmpty() ? bytesOf(key) : 0));
         size++;
         others.add(added);
         listener.subscriptions.put(added.key, added);
@@ -187,10 +188,10 @@ final class DocumentListenerTable {
         others.remove(removed);
         deferred.remove(removed);
         size--;
-        bytes -= SUBSCRIPTION_BYTES;
+        memory.release(SUBSCRIPTION_BYTES);
         if (others.isEmpty()) {
             byKey.remove(key);
-            bytes -= bytesOf(key);
+            memory.release(bytesOf(key));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.configuration.service;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentDraft;
@@ -54,10 +55,10 @@ final class DocumentService implements Documents {
     /// @param isFinalized whether all nodes understand documents
     record Cluster(PeerRpc rpc, BooleanSupplier isFinalized, IntFunction<String> nodeNames) {}
 
-    /// @param listenerBytes for the estimated heap of this node's listeners
+    /// @param listenerMemory for the estimated heap of this node's listeners
     record Policy(
             Supplier<StorageBounds> bounds,
-            long listenerBytes,
+            MemoryPool listenerMemory,
             NamespaceQuota quota,
             DocumentPermissions permissions) {}
 
@@ -80,7 +81,8 @@ final class DocumentService implements Documents {
         writer = new CommandWriter<>(group, MachineId.DOCUMENTS, MAX_PENDING_BYTES);
         barrier = new DocumentReadBarrier(group, cluster.rpc().transport(), clock);
         listeners =
-                new DocumentListenerTable(machine::view, barrier::isInSync, policy.listenerBytes());
+                new DocumentListenerTable(
+                        machine::view, barrier::isInSync, policy.listenerMemory());
         reporter = new ListenerReporter(listeners, machine::view, cluster);
         monitor =
                 new DocumentMonitor(

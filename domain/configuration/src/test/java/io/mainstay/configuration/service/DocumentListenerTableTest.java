@@ -2,6 +2,7 @@ package io.mainstay.configuration.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
@@ -27,7 +28,7 @@ class DocumentListenerTableTest {
     private boolean isInSync = true;
     private final DocumentMachine machine = new DocumentMachine();
     private final DocumentListenerTable table =
-            new DocumentListenerTable(machine::view, () -> isInSync, 2_000);
+            new DocumentListenerTable(machine::view, () -> isInSync, MemoryPool.withLimit(2_000));
     private final List<String> notified = new ArrayList<>();
 
     DocumentListenerTableTest() {

@@ -3,6 +3,7 @@ package io.mainstay.configuration.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentContent;
@@ -170,7 +171,7 @@ final class DocumentWorkload implements SimWorkload {
                                     new PeerRpc(network.link(host)), () -> true, Integer::toString),
                             new DocumentService.Policy(
                                     () -> new StorageBounds(1 << 20, 8_000, 3, Map.of()),
-                                    1 << 20,
+                                    MemoryPool.withLimit(1 << 20),
                                     NamespaceQuota.Lookup.NONE.of(""),
                                     new DocumentPermissions(List.of())));
             if (bug == Bug.NO_NOTIFICATIONS) {

@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
@@ -128,7 +129,14 @@ public final class CoordinationService implements Coordination {
                         group, MachineId.COORDINATION, MAX_PENDING_BYTES, ProposalFailure.FACTORY);
         this.writes =
                 new ZnodeWriteService(
-                        machine, watches, group, commands, scope, memory, platform.clock());
+                        machine,
+                        watches,
+                        group,
+                        commands,
+                        scope,
+                        memory,
+                        platform.memory().pool(PoolKind.ZNODE_WRITES),
+                        platform.clock());
         this.locks = new DistributedLockService(this::submit, machine, state, platform.clock());
         // Ids are shared by all namespaces, so no quota applies to their counters.
         this.ids =

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -46,7 +47,7 @@ final class SharedCacheService implements SharedCaches {
     private static final long TTL_MARGIN_MS = 60_000;
 
     /// Max data size of the whole in-memory tree. Above it, no new loads start.
-    private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_TREE_BYTES = HeapLimit.EXPIRING_ZNODES.value();
 
     private static final int MAX_RETRIES = 10;
 

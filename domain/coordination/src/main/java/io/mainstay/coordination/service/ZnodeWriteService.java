@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -45,7 +46,10 @@ final class ZnodeWriteService {
     private final NamespaceCommands scope;
     private final TreeMemoryLimit memory;
     private final Clock clock;
-    private final LargeWriteThrottle largeWrites;
+
+    /// The kernel rejects a large command when too many are in flight, and that costs a ZooKeeper
+    /// client its connection. Writers wait for this smaller pool instead.
+    private final MemoryPool largeWrites;
 
     /// The time at which a rejected write was last logged. A race only logs one extra line.
     private volatile long warnedAtNanos;
@@ -57,6 +61,7 @@ final class ZnodeWriteService {
             CommandBatcher<Object> commands,
             NamespaceCommands scope,
             TreeMemoryLimit memory,
+            MemoryPool largeWrites,
             Clock clock) {
         this.machine = machine;
         this.watches = watches;
@@ -65,7 +70,7 @@ final class ZnodeWriteService {
         this.scope = scope;
         this.memory = memory;
         this.clock = clock;
-        this.largeWrites = new LargeWriteThrottle();
+        this.largeWrites = largeWrites;
         this.warnedAtNanos = clock.nanoTime() - WARNING_INTERVAL_NANOS;
     }
 
@@ -87,6 +92,11 @@ final class ZnodeWriteService {
         return new ZnodeWriteService(this, otherScope, otherWatches);
     }
 
+    /// Leaves a margin, since a command is somewhat larger than its request.
+    private static boolean isLarge(int bytes) {
+        return bytes > CommandBatcher.MAX_SMALL_COMMAND_BYTES - (32 << 10);
+    }
+
     private ZnodeTree tree() {
         return watches.tree();
     }
@@ -104,8 +114,10 @@ final class ZnodeWriteService {
             reject(chain, write, CoordinationError.TREE_FULL, noMemoryReason, done);
             return;
         }
-        int bytes = command.remaining();
-        largeWrites.onSubmit(bytes);
+        int largeBytes = isLarge(command.remaining()) ? command.remaining() : 0;
+        if (largeBytes > 0) {
+            largeWrites.add(largeBytes);
+        }
         commands.submit(
                 chain,
                 CoordinationCommandCodec.levelOf(scoped),
@@ -113,7 +125,9 @@ final class ZnodeWriteService {
                 freesSpace(write.changes()),
                 reply -> {
                     memory.release(growth);
-                    largeWrites.onComplete(bytes);
+                    if (largeBytes > 0) {
+                        largeWrites.release(largeBytes);
+                    }
                     WriteOutcome outcome = toWriteOutcome(reply);
                     if (scoped instanceof CoordinationCommand.InNamespace
                             && outcome.results().contains(OVER_QUOTA)) {
@@ -217,7 +231,7 @@ final class ZnodeWriteService {
             @Override
             public boolean hasCapacity(int bytes, Runnable onCapacity) {
                 return commands.hasCapacity(onCapacity)
-                        && largeWrites.hasCapacity(bytes, onCapacity);
+                        && (!isLarge(bytes) || largeWrites.hasRoomOrWait(bytes, onCapacity));
             }
 
             @Override

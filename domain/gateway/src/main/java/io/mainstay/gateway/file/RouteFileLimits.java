@@ -1,5 +1,6 @@
 package io.mainstay.gateway.file;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.configuration.properties.PropertyLimits;
 import io.mainstay.gateway.plan.GatewayLimits;
 
@@ -7,15 +8,14 @@ import io.mainstay.gateway.plan.GatewayLimits;
 /// exits when its heap is exhausted.
 final class RouteFileLimits {
 
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-    static final long MAX_BYTES = Math.min(GatewayLimits.MAX_FILE_BYTES, HEAP_BYTES / 32);
+    static final long MAX_BYTES =
+            Math.min(GatewayLimits.MAX_FILE_BYTES, HeapLimit.ROUTE_FILE.value());
 
     /// The maximum number of properties after aliases are expanded; a simple route has four.
-    static final long MAX_VALUES = Math.min(2_000_000, HEAP_BYTES / 3_500);
+    static final long MAX_VALUES = HeapLimit.ROUTE_FILE_VALUES.value();
 
     /// The maximum total length of keys and values after aliases are expanded.
-    static final long MAX_CHARS = Math.min(64 << 20, HEAP_BYTES / 20);
+    static final long MAX_CHARS = HeapLimit.ROUTE_FILE_CHARS.value();
 
     static final String ADVICE = "; if the heap is small, a larger heap raises this limit";
 

@@ -1,5 +1,6 @@
 package io.mainstay.gateway.service;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.GatewayOutcome.Done;
@@ -219,7 +220,7 @@ public final class GatewayService implements Gateway {
                 () -> {
                     String tooLarge =
                             PlanAdmission.check(
-                                    plan, machine.versions(), Runtime.getRuntime().maxMemory());
+                                    plan, machine.versions(), HeapLimit.GATEWAY_ROUTES.value());
                     if (!tooLarge.isEmpty()) {
                         future.complete(Rejected.of(Reason.LIMIT, tooLarge));
                         return;

@@ -33,7 +33,7 @@ final class PlanAdmission {
     /// Returns the reason for a rejection, or "".
     ///
     /// @param versions the stored versions, with the current one last
-    static String check(RoutePlan plan, List<PlanVersion> versions, long heapBytes) {
+    static String check(RoutePlan plan, List<PlanVersion> versions, long maxBytes) {
         long builtBytes =
                 BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES;
         long added =
@@ -45,9 +45,9 @@ final class PlanAdmission {
             added += current.contains(route) ? 0 : bytes(route);
         }
         long stored = storedBytes(versions);
-        if (added > SMALL_BYTES && added + stored > heapBytes / 2) {
+        if (added > SMALL_BYTES && added + stored > maxBytes) {
             return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB (half of the heap). Increase the heap on every node"
-                    .formatted(added >> 20, versions.size(), stored >> 20, heapBytes >> 21);
+                    .formatted(added >> 20, versions.size(), stored >> 20, maxBytes >> 20);
         }
         int planBytes = GatewayCommandCodec.planBytes(plan);
         return planBytes < GatewayLimits.MAX_PLAN_BYTES

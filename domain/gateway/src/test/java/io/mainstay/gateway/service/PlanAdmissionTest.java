@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// A plan is proposed only if every node can decode it and hold it beside the stored versions.
 class PlanAdmissionTest {
 
-    private static final long HEAP_BYTES = 16 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     private final GatewayMachine machine = new GatewayMachine();
     private long offset;
@@ -42,7 +42,7 @@ class PlanAdmissionTest {
     }
 
     private boolean isStored(RoutePlan plan) {
-        if (!PlanAdmission.check(plan, machine.versions(), HEAP_BYTES).isEmpty()) {
+        if (!PlanAdmission.check(plan, machine.versions(), MAX_BYTES).isEmpty()) {
             return false;
         }
         machine.apply(++offset, 0, new GatewayCommand.Replace(new AuditInfo("", "", ""), -1, plan));

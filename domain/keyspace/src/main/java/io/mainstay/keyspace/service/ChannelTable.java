@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.ChannelReceivers;
 import io.mainstay.keyspace.api.GlobPattern;
@@ -43,12 +44,12 @@ final class ChannelTable {
     private record Section(String namespace, SubscriptionKind kind) {}
 
     private final Map<Section, Map<Bytes, Set<ChannelSubscriber>>> sections = new LinkedHashMap<>();
-    private final HeapShare heap;
+    private final MemoryPool heap;
 
     /// For the messages that are queued for the subscribers' event loops.
-    final HeapShare deliveries;
+    final MemoryPool deliveries;
 
-    ChannelTable(HeapShare heap, HeapShare deliveries) {
+    ChannelTable(MemoryPool heap, MemoryPool deliveries) {
         this.deliveries = deliveries;
         this.heap = heap;
     }

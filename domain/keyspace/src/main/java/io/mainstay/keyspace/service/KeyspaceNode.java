@@ -1,6 +1,9 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderContext;
@@ -49,7 +52,7 @@ final class KeyspaceNode implements KeyspaceService {
     final ChannelTable channels;
 
     /// For pending commands, open transactions and watches.
-    final HeapShare buffers;
+    final MemoryPool buffers;
 
     private final Clock clock;
     private final KeyspaceReadBarrier barrier;
@@ -65,10 +68,12 @@ final class KeyspaceNode implements KeyspaceService {
         this.host = host;
         clock = host.platform().clock();
         blocked = new BlockedClients(clock);
+        MemoryTree memory = host.platform().memory();
         channels =
                 new ChannelTable(
-                        new HeapShare(host.heapBytes() / 16), new HeapShare(host.heapBytes() / 8));
-        buffers = new HeapShare(host.heapBytes() / 8);
+                        memory.pool(PoolKind.REDIS_SUBSCRIPTIONS),
+                        memory.pool(PoolKind.REDIS_MESSAGES));
+        buffers = memory.pool(PoolKind.REDIS_COMMANDS);
         barrier = new KeyspaceReadBarrier(this::servingReplica, clock);
         leaderSeenAt = clock.nanoTime();
     }

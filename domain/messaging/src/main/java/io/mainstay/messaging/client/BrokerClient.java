@@ -1,5 +1,7 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.ProtocolCounters;
@@ -34,7 +36,10 @@ public final class BrokerClient {
     final MessagingClient<ClientException> core;
     final ClientTransport transport;
     private final ProtocolCounters counters;
-    final LargeDeliveryLimit.Account largeDeliveries;
+
+    /// The large deliveries that the socket has not accepted yet. A [ConnectionWindow] cannot limit
+    /// them, because it admits one message of any size.
+    final MemoryAccount largeDeliveries;
 
     /// Replaced on each change, because management threads read it.
     private volatile List<ClientConsumer> consumers = List.of();
@@ -66,7 +71,9 @@ public final class BrokerClient {
         }
         this.transport = transport;
         this.counters = services.messaging().traffic().of(transport.protocol());
-        this.largeDeliveries = services.quotas().largeDeliveries.new Account(this::onWindowOpened);
+        this.largeDeliveries =
+                new MemoryAccount(
+                        services.quotas().pool(PoolKind.QUEUE_DELIVERIES), this::onWindowOpened);
         this.core =
                 new MessagingClient<>(
                         services,
@@ -166,7 +173,7 @@ public final class BrokerClient {
     public ClientTransaction begin() throws ClientException {
         checkOpen();
         if (transactions == null) {
-            transactions = new ClientTransaction.Budget();
+            transactions = new ClientTransaction.Budget(core.services().quotas());
         }
         if (transactions.open.size() >= MAX_TRANSACTIONS) {
             throw new ClientException(
@@ -244,7 +251,7 @@ public final class BrokerClient {
         int properties = message.storedProperties().remaining();
         core.window().add(properties);
         unwrittenBytes += ConnectionWindow.cost(message.bodyBytes()) + properties;
-        if (LargeDeliveryLimit.isLarge(message.bodyBytes())) {
+        if (isLargeDelivery(message.bodyBytes())) {
             largeOutputBytes += message.bodyBytes();
         }
     }
@@ -273,6 +280,10 @@ public final class BrokerClient {
             limitOutputToShare();
             core.window().onWritten(cost);
         }
+    }
+
+    static boolean isLargeDelivery(int bodyBytes) {
+        return bodyBytes > 64 << 10;
     }
 
     /// Returns the size of the deliveries that this connection may buffer if all others do the same.

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,18 @@ public final class ChannelWindow implements DeliveryWindow {
     /// The count of a closed channel. It stays negative regardless of later settlements.
     private static final int CLOSED = Integer.MIN_VALUE / 2;
 
+    /// The count is reported to the node in steps of this many deliveries.
+    static final int STEP = 1_024;
+
+    /// The heap that one unacked delivery uses.
+    static final int DELIVERY_BYTES = 128;
+
+    /// Unacked deliveries that every channel may have, regardless of other channels.
+    static final int MIN_PER_CHANNEL = 2_048;
+
+    private final Runnable onNodeRoom = this::wakeWaiters;
     private final ConnectionWindow connection;
-    private final NodeUnackedLimit nodeLimit;
+    private final MemoryPool nodeLimit;
     private final AtomicInteger unacked = new AtomicInteger();
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
     private final DeliveryWindow autoAckWindow = new AutoAckWindow();
@@ -27,7 +38,7 @@ public final class ChannelWindow implements DeliveryWindow {
     /// The only consumer that may take capacity, or `null` if all may.
     private volatile @Nullable ConsumerShare reservedFor;
 
-    ChannelWindow(ConnectionWindow connection, NodeUnackedLimit nodeLimit) {
+    ChannelWindow(ConnectionWindow connection, MemoryPool nodeLimit) {
         this.connection = connection;
         this.nodeLimit = nodeLimit;
     }
@@ -68,7 +79,7 @@ public final class ChannelWindow implements DeliveryWindow {
     private void registerWaiter() {
         hasWaiters.set(true);
         if (nodeLimit.isFull()) {
-            nodeLimit.addWaiter(this);
+            nodeLimit.whenRoom(onNodeRoom, 0);
         }
     }
 
@@ -176,7 +187,7 @@ public final class ChannelWindow implements DeliveryWindow {
 
     /// Whether the node is at its unacked limit and this channel has used its guaranteed minimum.
     private boolean exceedsNodeLimit(int current) {
-        return current >= NodeUnackedLimit.MIN_PER_CHANNEL && nodeLimit.isFull();
+        return current >= MIN_PER_CHANNEL && nodeLimit.isFull();
     }
 
     private void adjust(int deliveries) {
@@ -188,18 +199,18 @@ public final class ChannelWindow implements DeliveryWindow {
     private void updateNodeCount(int before, int after) {
         long steps = steps(after) - steps(before);
         if (steps != 0) {
-            nodeLimit.add(steps * NodeUnackedLimit.STEP);
+            nodeLimit.add(steps * STEP * DELIVERY_BYTES);
         }
     }
 
     private static long steps(int deliveries) {
-        return Math.max(0, deliveries) / NodeUnackedLimit.STEP;
+        return Math.max(0, deliveries) / STEP;
     }
 
     /// Closes the window. It grants no more capacity and returns its count to the node limit.
     public void close() {
         int before = unacked.getAndSet(CLOSED);
-        nodeLimit.removeWaiter(this);
+        nodeLimit.cancel(onNodeRoom);
         updateNodeCount(before, 0);
     }
 
@@ -211,7 +222,7 @@ public final class ChannelWindow implements DeliveryWindow {
     }
 
     /// Lets the consumers that were denied capacity retry.
-    void wakeWaiters() {
+    private void wakeWaiters() {
         if (hasWaiters.compareAndSet(true, false)) {
             connection.wakeWaiters();
         }
@@ -222,7 +233,7 @@ public final class ChannelWindow implements DeliveryWindow {
         adjust(-deliveries);
         if (hasWaiters.get() && exceedsNodeLimit(unacked.get())) {
             // Wait for the node limit, so that consumers do not retry on every ack.
-            nodeLimit.addWaiter(this);
+            nodeLimit.whenRoom(onNodeRoom, 0);
             if (exceedsNodeLimit(unacked.get())) {
                 return false;
             }

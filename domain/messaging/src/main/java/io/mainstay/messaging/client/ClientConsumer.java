@@ -39,7 +39,7 @@ public final class ClientConsumer {
         }
     }
 
-    /// Adds the listener's pauses and the [LargeDeliveryLimit] to the connection's window.
+    /// Adds the listener's pauses and the limit on large deliveries to the connection's window.
     private final class PausableWindow implements DeliveryWindow {
         private final DeliveryWindow shared;
 
@@ -55,14 +55,14 @@ public final class ClientConsumer {
             if (listener.isPaused()) {
                 return false;
             }
-            boolean small = !LargeDeliveryLimit.isLarge(bytes);
+            boolean small = !BrokerClient.isLargeDelivery(bytes);
             if (expectsSmall != small) {
                 expectsSmall = small;
             }
             if (small) {
                 return shared.tryAcquire(bytes);
             }
-            if (!shared.hasCapacity() || !client.largeDeliveries.tryAcquire(bytes)) {
+            if (!shared.hasCapacity() || !client.largeDeliveries.addOrWait(bytes)) {
                 return false;
             }
             boolean acquired = shared.tryAcquire(bytes);
@@ -76,12 +76,12 @@ public final class ClientConsumer {
         public boolean hasCapacity() {
             return !listener.isPaused()
                     && shared.hasCapacity()
-                    && (expectsSmall || client.largeDeliveries.hasCapacity());
+                    && (expectsSmall || client.largeDeliveries.hasRoomOrWait());
         }
 
         @Override
         public void release(int bytes) {
-            if (LargeDeliveryLimit.isLarge(bytes)) {
+            if (BrokerClient.isLargeDelivery(bytes)) {
                 client.largeDeliveries.release(bytes);
             }
             shared.release(bytes);

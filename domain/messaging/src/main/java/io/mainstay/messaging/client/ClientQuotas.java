@@ -1,5 +1,9 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
@@ -20,21 +24,10 @@ public final class ClientQuotas {
     private static final long MIN_PENDING_BYTES = 64 << 10;
     private static final long MIN_OUTPUT_BYTES = 16 << 10;
 
-    /// Maximum size of the pending publishes of all connections: one eighth of the heap.
-    private static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long NODE_MAX_OUTPUT_BYTES = HeapLimit.DELIVERY_WINDOWS.value();
 
-    /// The heap that one unacked delivery uses.
-    private static final int UNACKED_ENTRY_BYTES = 128;
-
-    /// Unacked deliveries may use one sixteenth of the heap.
-    private final NodeUnackedLimit unackedLimit =
-            new NodeUnackedLimit(Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES);
-
-    final LargeDeliveryLimit largeDeliveries =
-            new LargeDeliveryLimit(Runtime.getRuntime().maxMemory() / 4);
-    final NodeBufferLimit transactions = new NodeBufferLimit("the open transactions");
-    private final NodeBufferLimit input = new NodeBufferLimit("the large incoming messages");
-
+    private final MemoryTree memory;
+    private final MemoryPool pendingPublishes;
     private final int maxConnections;
     private final Map<String, Integer> byVhost = new HashMap<>();
     private final Map<String, Integer> byUser = new HashMap<>();
@@ -42,7 +35,9 @@ public final class ClientQuotas {
     private volatile int connections;
 
     /// @param maxConnections the connection limit of the node
-    public ClientQuotas(int maxConnections) {
+    public ClientQuotas(int maxConnections, MemoryTree memory) {
+        this.memory = memory;
+        this.pendingPublishes = memory.pool(PoolKind.QUEUE_PUBLISHES);
         this.maxConnections = maxConnections;
     }
 
@@ -119,24 +114,25 @@ public final class ClientQuotas {
         return errors.create(ClientErrors.Kind.LIMIT_REACHED, format.formatted(values));
     }
 
-    NodeUnackedLimit unackedLimit() {
-        return unackedLimit;
+    MemoryPool pool(PoolKind kind) {
+        return memory.pool(kind);
     }
 
-    /// Returns one connection's share of an eighth of the heap.
+    /// Returns one connection's share of the unwritten deliveries.
     long outputShareBytes() {
         return Math.clamp(
-                NODE_MAX_PENDING_BYTES / Math.max(1, connections),
+                NODE_MAX_OUTPUT_BYTES / Math.max(1, connections),
                 MIN_OUTPUT_BYTES,
                 ConnectionWindow.MAX_BYTES);
     }
 
     public boolean areLargeDeliveriesPaused() {
-        return largeDeliveries.isFull();
+        return pool(PoolKind.QUEUE_DELIVERIES).isFull();
     }
 
-    public NodeBufferLimit inputLimit() {
-        return input;
+    /// Opens the account for a connection's incomplete or blocked input.
+    public LargeBufferAccount newInputAccount() {
+        return new LargeBufferAccount(pool(PoolKind.QUEUE_INPUT), "the large incoming messages");
     }
 
     public int maxConnections() {
@@ -147,6 +143,6 @@ public final class ClientQuotas {
     public boolean exceedsPendingLimit(long bytes) {
         return bytes > MIN_PENDING_BYTES
                 && (bytes > MAX_PENDING_BYTES
-                        || bytes > NODE_MAX_PENDING_BYTES / Math.max(1, connections));
+                        || bytes > pendingPublishes.limitBytes() / Math.max(1, connections));
     }
 }

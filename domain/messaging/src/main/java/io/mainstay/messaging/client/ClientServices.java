@@ -2,6 +2,7 @@ package io.mainstay.messaging.client;
 
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.backup.CommitGate;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -29,7 +30,7 @@ public record ClientServices(
             long transactionMaxBytes) {
         return new ClientServices(
                 messaging,
-                new ClientQuotas(maxConnections),
+                new ClientQuotas(maxConnections, MemoryTree.ofJvm(0)),
                 PublishAlarm.never(),
                 DirectReplyRouter.start(messaging.replyForwarder()),
                 FencingTokenValidator.NONE,

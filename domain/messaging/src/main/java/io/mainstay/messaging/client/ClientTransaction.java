@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.QueueSession.Settlement;
@@ -28,9 +29,13 @@ public final class ClientTransaction {
         final Set<ClientTransaction> open = new HashSet<>();
         private long items;
         private long bytes;
+        private final LargeBufferAccount memory;
 
-        /// The count in the [NodeBufferLimit].
-        private long countedBytes;
+        Budget(ClientQuotas quotas) {
+            memory =
+                    new LargeBufferAccount(
+                            quotas.pool(PoolKind.QUEUE_TRANSACTIONS), "the open transactions");
+        }
     }
 
     private record Settled(
@@ -76,7 +81,7 @@ public final class ClientTransaction {
                         + message.properties().remaining()
                         + (long) HEADER_OVERHEAD_BYTES
                                 * message.decodedProperties().headers().values().size();
-        budget.countedBytes = nodeLimit().grow(budget.countedBytes, budget.bytes + size);
+        budget.memory.growTo(budget.bytes + size);
         Admitted admitted = client.publisher().admit(message, targets, false);
         publishes.add(admitted);
         size += (long) Long.BYTES * admitted.targets().size();
@@ -202,19 +207,15 @@ public final class ClientTransaction {
     void abandon() {
         rollback();
         committer.leaveGate();
-        budget.countedBytes = nodeLimit().shrink(budget.countedBytes, 0);
+        budget.memory.shrinkTo(0);
     }
 
     private void release() {
         budget.open.remove(this);
         budget.items -= publishes.size() + settlements.size();
         budget.bytes -= bytes;
-        budget.countedBytes = nodeLimit().shrink(budget.countedBytes, budget.bytes);
+        budget.memory.shrinkTo(budget.bytes);
         publishes.clear();
         settlements.clear();
-    }
-
-    private NodeBufferLimit nodeLimit() {
-        return client.core.services().quotas().transactions;
     }
 }

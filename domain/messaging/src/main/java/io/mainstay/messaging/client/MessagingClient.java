@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
@@ -119,7 +120,7 @@ public final class MessagingClient<E extends Exception> {
 
     /// Creates the limit on a channel's unacked deliveries. Close it with the channel.
     public ChannelWindow newChannelWindow() {
-        return new ChannelWindow(window(), services.quotas().unackedLimit());
+        return new ChannelWindow(window(), services.quotas().pool(PoolKind.QUEUE_UNACKED));
     }
 
     /// @throws E if the queue is exclusive to another connection

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.mqtt;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.PendingDelivery.State;
@@ -25,9 +26,6 @@ public final class MqttSender {
 
     /// After a refusal, this many deliveries each wait until the previous one is complete. The state reserves room for a session's only delivery.
     private static final int SINGLES_AFTER_REFUSAL = 64;
-
-    /// Beyond this total of the node, a connection holds only its share.
-    private static final long NODE_MAX_HELD_FANOUT_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     /// The lower half of the packet ids is derived from queue sequences, so that a redelivery has its original id. The upper half is for staged deliveries.
     private static final int HALF_OF_IDS = 32_767;
@@ -102,15 +100,16 @@ public final class MqttSender {
     }
 
     private boolean canHold(int bytes) {
-        boolean isShort =
-                session.service.heldFanoutBytes.get() + bytes > NODE_MAX_HELD_FANOUT_BYTES;
+        // While the node is short of memory, a connection holds only its share.
+        MemoryPool node = session.service.heldFanout;
+        boolean isShort = node.usedBytes() + bytes > node.limitBytes();
         return heldFanoutBytes + bytes <= MAX_HELD_FANOUT_BYTES
                 && (!isShort || heldFanoutBytes + bytes <= session.client.outputShareBytes());
     }
 
     private void countHeld(int bytes) {
         heldFanoutBytes += bytes;
-        session.service.heldFanoutBytes.addAndGet(bytes);
+        session.service.heldFanout.add(bytes);
     }
 
     /// Call it after the fan-out has stopped.

@@ -2,6 +2,7 @@ package io.mainstay.messaging.mqtt;
 
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
@@ -9,7 +10,6 @@ import io.mainstay.platform.Clock;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
@@ -28,9 +28,15 @@ public final class MqttService {
     final LongAdder droppedOversized = new LongAdder();
 
     /// The QoS 0 messages that wait for a SUBACK or behind retained messages.
-    final AtomicLong heldFanoutBytes = new AtomicLong();
+    final MemoryPool heldFanout;
 
-    public MqttService(MqttStore store, TopicFanout fanout, Clock clock, long maxExpirySeconds) {
+    public MqttService(
+            MqttStore store,
+            TopicFanout fanout,
+            Clock clock,
+            long maxExpirySeconds,
+            MemoryPool heldFanout) {
+        this.heldFanout = heldFanout;
         this.store = store;
         this.fanout = fanout;
         this.clock = clock;

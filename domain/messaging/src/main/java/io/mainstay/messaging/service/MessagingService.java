@@ -1,6 +1,7 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -70,14 +71,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     private static final int READER_THREADS = 2;
 
-    /// The heap that all queues together may use before they keep less in memory: one sixteenth of
-    /// the maximum.
-    private static final long QUEUE_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     private final Platform platform;
     private final long consumerTimeoutMs;
 
-    private final QueueMemory memory = new QueueMemory(QUEUE_MEMORY_BYTES);
+    private final QueueMemory memory;
     private final ReplicatedService<QueueMachine, PublishReply> queues =
             ReplicatedService.builder(
                             MachineId.QUEUES,
@@ -119,7 +116,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
             Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
         this.platform = platform;
         this.tracer = tracer;
-        this.topics = new TopicStreamService(platform.clock());
+        this.memory = new QueueMemory(platform.memory().pool(PoolKind.QUEUE_CACHE));
+        this.topics =
+                new TopicStreamService(
+                        platform.clock(), platform.memory().pool(PoolKind.STREAM_CACHE));
         this.consumerTimeoutMs = consumerTimeout.toMillis();
         this.router = new QueueGroupRouter(platform, hosted, this::topology);
         this.ticker = new QueueTicker(hosted, router);
@@ -338,7 +338,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     @Override
     public QueueSession openSession(Executor executor, String name) {
-        return topics.wrap(new RoutingQueueSession(router, executor), executor);
+        return topics.wrap(
+                new RoutingQueueSession(
+                        router, executor, platform.memory().pool(PoolKind.QUEUE_PUBLISHES)),
+                executor);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -111,7 +112,8 @@ public final class MqttDomain implements Domain {
                         store,
                         services.get(TopicFanout.class),
                         clock,
-                        context.settings().number(MAX_EXPIRY.key()));
+                        context.settings().number(MAX_EXPIRY.key()),
+                        context.platform().memory().pool(PoolKind.MQTT_FANOUT));
         service.registerChecks(services.get(HealthChecks.class));
         services.register(MqttService.class, service);
     }

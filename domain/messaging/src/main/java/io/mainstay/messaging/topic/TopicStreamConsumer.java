@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topic;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessageSelector;
@@ -32,11 +33,11 @@ final class TopicStreamConsumer implements QueueConsumer {
     private static final int FETCH_BYTES = 256 << 10;
     private static final int SEARCH_ATTEMPTS = 3;
 
-    /// The read-ahead that a consumer keeps when the [ReadAheadBudget] is exhausted.
+    /// The read-ahead that a consumer keeps when the budget is exhausted.
     private static final int MIN_READ_AHEAD_BYTES = 16 << 10;
 
     private final TopicRecordAccess topics;
-    private final ReadAheadBudget budget;
+    private final MemoryPool budget;
     private final TopicBackedStream source;
     private final int partition;
     private final ConsumerSpec spec;
@@ -78,7 +79,7 @@ final class TopicStreamConsumer implements QueueConsumer {
 
     TopicStreamConsumer(
             TopicRecordAccess topics,
-            ReadAheadBudget budget,
+            MemoryPool budget,
             TopicBackedStream source,
             ConsumerSpec spec,
             DeliveryListener listener,
@@ -237,7 +238,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     /// megabytes, and there may be thousands of slow consumers.
     private void reserveOrDrop() {
         long bytes = readAhead.stream().mapToLong(Entry::heapBytes).sum();
-        if (budget.tryReserve(bytes)) {
+        if (budget.tryAdd(bytes)) {
             reservedBytes = bytes;
             return;
         }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topic;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -17,15 +18,12 @@ import java.util.function.Supplier;
 /// Provides topic-backed streams to all sessions of the node. Thread-safe.
 public final class TopicStreamService {
 
-    /// The read-ahead of all consumers may use this fraction (1/n) of the heap.
-    private static final int READ_AHEAD_HEAP_DIVISOR = 8;
-
     private final Clock clock;
-    private final ReadAheadBudget readAheadBudget =
-            new ReadAheadBudget(Runtime.getRuntime().maxMemory() / READ_AHEAD_HEAP_DIVISOR);
+    private final MemoryPool readAheadBudget;
     private volatile Supplier<@Nullable TopicRecordAccess> records = () -> null;
 
-    public TopicStreamService(Clock clock) {
+    public TopicStreamService(Clock clock, MemoryPool readAheadBudget) {
+        this.readAheadBudget = readAheadBudget;
         this.clock = clock;
     }
 
@@ -44,7 +42,7 @@ public final class TopicStreamService {
         return records.get();
     }
 
-    ReadAheadBudget readAheadBudget() {
+    MemoryPool readAheadBudget() {
         return readAheadBudget;
     }
 

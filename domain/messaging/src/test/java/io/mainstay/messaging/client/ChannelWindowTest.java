@@ -2,6 +2,8 @@ package io.mainstay.messaging.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.CountDownLatch;
@@ -10,9 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Tests the node-wide limit on the unacked deliveries of all channels.
 class ChannelWindowTest {
 
-    private static final int MAX = 10 * NodeUnackedLimit.STEP;
+    private static final int MAX = 10 * ChannelWindow.STEP;
 
-    private final NodeUnackedLimit nodeLimit = new NodeUnackedLimit(MAX);
+    private final MemoryPool nodeLimit =
+            MemoryPool.withLimit((long) MAX * ChannelWindow.DELIVERY_BYTES);
     private final AtomicInteger opened = new AtomicInteger();
 
     private ChannelWindow window() {
@@ -40,12 +43,12 @@ class ChannelWindowTest {
         assertThat(fill(greedy, one)).isEqualTo(MAX);
         ConnectionWindow two = connection();
         ChannelWindow other = new ChannelWindow(two, nodeLimit);
-        assertThat(fill(other, two)).isEqualTo(NodeUnackedLimit.MIN_PER_CHANNEL);
+        assertThat(fill(other, two)).isEqualTo(ChannelWindow.MIN_PER_CHANNEL);
 
         assertThat(greedy.onSettled(1)).as("there is still too much").isFalse();
         assertThat(greedy.tryAcquire(0)).isFalse();
         assertThat(opened).hasValue(0);
-        greedy.onSettled(NodeUnackedLimit.MIN_PER_CHANNEL + NodeUnackedLimit.STEP);
+        greedy.onSettled(ChannelWindow.MIN_PER_CHANNEL + ChannelWindow.STEP);
         assertThat(opened).as("both hear that there is room").hasValue(2);
         assertThat(other.tryAcquire(0)).isTrue();
         assertThat(greedy.tryAcquire(0)).isTrue();
@@ -63,8 +66,8 @@ class ChannelWindowTest {
         assertThat(opened).hasValue(1);
         assertThat(greedy.tryAcquire(0)).isFalse();
         greedy.onSettled(MAX);
-        other.onSettled(NodeUnackedLimit.MIN_PER_CHANNEL);
-        assertThat(nodeLimit.count()).isZero();
+        other.onSettled(ChannelWindow.MIN_PER_CHANNEL);
+        assertThat(nodeLimit.usedBytes()).isZero();
         assertThat(fill(other, two)).isEqualTo(MAX);
     }
 
@@ -86,6 +89,6 @@ class ChannelWindowTest {
                             });
         }
         left.await();
-        assertThat(nodeLimit.count()).isZero();
+        assertThat(nodeLimit.usedBytes()).isZero();
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -38,7 +39,7 @@ class TopicStreamConsumerTest {
     private static final int BUDGET_BYTES = 1_000_000;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private final ReadAheadBudget budget = new ReadAheadBudget(BUDGET_BYTES);
+    private final MemoryPool budget = MemoryPool.withLimit(BUDGET_BYTES);
 
     @Test
     void consumersBeyondTheBudgetReadAgainAndMissNothing() {
@@ -54,17 +55,17 @@ class TopicStreamConsumerTest {
         assertThat(second.delivered).isEqualTo(all);
         assertThat(first.reads).isEqualTo(Math.ceilDiv(RECORDS, RECORDS_PER_READ));
         assertThat(second.reads).isGreaterThan(RECORDS / 2);
-        assertThat(budget.tryReserve(BUDGET_BYTES)).isTrue();
+        assertThat(budget.tryAdd(BUDGET_BYTES)).isTrue();
     }
 
     @Test
     void aClosedConsumerReleasesItsReadAhead() {
         Subscriber subscriber = new Subscriber();
-        assertThat(budget.tryReserve(BUDGET_BYTES)).isFalse();
+        assertThat(budget.tryAdd(BUDGET_BYTES)).isFalse();
 
         subscriber.consumer.close();
 
-        assertThat(budget.tryReserve(BUDGET_BYTES)).isTrue();
+        assertThat(budget.tryAdd(BUDGET_BYTES)).isTrue();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.admin;
 
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -27,9 +28,7 @@ public final class BrokerAdmin {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerAdmin.class);
 
-    /// Bounds memory too: a request holds up to about 32 MiB of messages.
-    private static final int MAX_RUNNING =
-            Math.clamp(Runtime.getRuntime().maxMemory() >> 27, 4, 16);
+    private static final int MAX_RUNNING = HeapLimit.ROCKETMQ_ADMIN_REQUESTS.intValue();
 
     private static final int MAX_PENDING_PER_USER = 64;
     private static final long TIMEOUT_SECONDS = 30;

@@ -7,6 +7,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -73,10 +74,19 @@ public final class Broker implements AutoCloseable {
         held = services.get(HeldRecords.class);
         locks = new OrderlyLocks(services.get(QueueLocks.class));
         scheduler = new BrokerScheduler(platform.threads());
-        reader = new MessageReader(name -> namespaces.in(name).store(), scheduler, clock);
+        reader =
+                new MessageReader(
+                        name -> namespaces.in(name).store(),
+                        scheduler,
+                        clock,
+                        platform.memory().pool(PoolKind.ROCKETMQ_READS));
         writer = new MessageWriter(name -> namespaces.in(name).store(), held, scheduler, clock);
         offsets = new OffsetCommitter(name -> namespaces.in(name).groupOffsets(), scheduler, clock);
-        clients = new ClientRegistry(services.get(PeerRpc.class), clock);
+        clients =
+                new ClientRegistry(
+                        services.get(PeerRpc.class),
+                        clock,
+                        platform.memory().pool(PoolKind.ROCKETMQ_CLIENTS));
         keyIndex = new KeyIndex(platform, services.get(PeerRpc.class), namespaces);
         rates = new MessageRates(services.get(PeerRpc.class), clock);
         held.setChecker(this::checkTransaction, settings.checkIntervalMs(), settings.maxChecks());

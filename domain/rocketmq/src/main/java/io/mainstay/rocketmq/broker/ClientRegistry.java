@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.broker;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -32,10 +33,10 @@ public final class ClientRegistry {
     /// Bounds the effect of a lost notification.
     private static final long VIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
     private static final long MAX_CLIENT_BYTES = 4 << 20;
 
     private final PeerRpc rpc;
+    private final MemoryPool memory;
     private final Clock clock;
 
     // All other fields are guarded by this object.
@@ -44,8 +45,6 @@ public final class ClientRegistry {
 
     /// The groups whose members are notified at the next tick; true if the other nodes are too.
     private final Map<GroupKey, Boolean> changed = new HashMap<>();
-
-    private long bytes;
 
     record Registration(
             ClientChannel channel,
@@ -69,7 +68,8 @@ public final class ClientRegistry {
         long bytes;
     }
 
-    ClientRegistry(PeerRpc rpc, Clock clock) {
+    ClientRegistry(PeerRpc rpc, Clock clock, MemoryPool memory) {
+        this.memory = memory;
         this.rpc = rpc;
         this.clock = clock;
         rpc.serve(ClientRpcs.MEMBERS, (_, key, done) -> done.accept(sightings(key)));
@@ -106,12 +106,14 @@ public final class ClientRegistry {
         GroupMember previous = memberOf(key, channel);
         long growth = bytesOf(member) - (previous == null ? 0 : bytesOf(previous));
         Client client = Objects.requireNonNullElseGet(clients.get(channel), Client::new);
-        if (bytes + growth > MAX_BYTES || client.bytes + growth > MAX_CLIENT_BYTES) {
+        if (growth <= 0) {
+            // The heartbeat of a known member is accepted even above the limit.
+            memory.add(growth);
+        } else if (client.bytes + growth > MAX_CLIENT_BYTES || !memory.tryAdd(growth)) {
             throw BrokerException.denied(
                     "Groups and subscriptions may use %d bytes for each connection, and %d on this node"
-                            .formatted(MAX_CLIENT_BYTES, MAX_BYTES));
+                            .formatted(MAX_CLIENT_BYTES, memory.limitBytes()));
         }
-        bytes += growth;
         client.bytes += growth;
         client.groups.add(key);
         clients.put(channel, client);
@@ -141,7 +143,7 @@ public final class ClientRegistry {
         if (groups.get(key) instanceof Group group
                 && clients.get(channel) instanceof Client client
                 && group.members.remove(channel) instanceof Registration left) {
-            bytes -= bytesOf(left.member);
+            memory.release(bytesOf(left.member));
             client.bytes -= bytesOf(left.member);
             client.groups.remove(key);
             if (client.groups.isEmpty()) {

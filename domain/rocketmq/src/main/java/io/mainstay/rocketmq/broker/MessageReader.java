@@ -3,6 +3,7 @@ package io.mainstay.rocketmq.broker;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -46,10 +47,16 @@ public final class MessageReader {
     /// How long a read waits for a leader, or for a lagging replica.
     private static final long CATCH_UP_MS = 2_000;
 
+    /// Smaller reads are not counted.
+    private static final int LARGE_READ_BYTES = 128 << 10;
+
     private final Function<String, TopicStore> stores;
     private final BrokerScheduler scheduler;
     private final Clock clock;
-    private final LargeReadBudget largeReads;
+
+    /// The reads that are decoded or being sent. One message can wake any number of polls, and each
+    /// makes several copies of it.
+    private final MemoryPool largeReads;
 
     /// The polls that wait for the same record share one wait in the topic store. Guarded by `this`.
     private final Map<Tail, Set<Poll>> waiting = new HashMap<>();
@@ -61,11 +68,15 @@ public final class MessageReader {
         CompletableFuture<PullResult> apply(PullResult found);
     }
 
-    MessageReader(Function<String, TopicStore> stores, BrokerScheduler scheduler, Clock clock) {
+    MessageReader(
+            Function<String, TopicStore> stores,
+            BrokerScheduler scheduler,
+            Clock clock,
+            MemoryPool largeReads) {
         this.stores = stores;
         this.scheduler = scheduler;
         this.clock = clock;
-        largeReads = new LargeReadBudget(scheduler);
+        this.largeReads = largeReads;
     }
 
     /// Reads from a replica that may lag. Cancelling the result ends the wait.
@@ -244,8 +255,10 @@ public final class MessageReader {
 
         private CompletableFuture<Void> decodeWithinBudget(ReadOutcome outcome) {
             int bytes = outcome instanceof ReadOutcome.Found found ? found.records().bytes() : 0;
-            boolean isLarge = bytes >= LargeReadBudget.MIN_BYTES;
-            if (isLarge && !largeReads.tryAcquire(bytes, this::start)) {
+            boolean isLarge = bytes >= LARGE_READ_BYTES;
+            if (isLarge && !largeReads.addUnlessFull(bytes)) {
+                // The records are dropped, and read again. A tick covers a release that came first.
+                largeReads.whenRoom(() -> scheduler.execute(this::start), bytes);
                 return CompletableFuture.allOf();
             }
             CompletableFuture<Void> decoded =

@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.memory.HeapLimit;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -16,12 +18,12 @@ import java.util.function.Consumer;
 public interface TopicStore {
 
     /// The maximum bytes of normal-sized requests that a caller may have in flight in [#append].
-    long MAX_APPEND_BYTES_IN_FLIGHT = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 32);
+    long MAX_APPEND_BYTES_IN_FLIGHT = HeapLimit.TOPIC_APPENDS.value();
 
     /// The capacity of each queue behind [#append]; a full queue rejects. It is twice
     /// [#MAX_APPEND_BYTES_IN_FLIGHT], plus the eighth of the heap that large requests may bring in
     /// small batches.
-    long MAX_QUEUED_BYTES = 2 * MAX_APPEND_BYTES_IN_FLIGHT + Runtime.getRuntime().maxMemory() / 8;
+    long MAX_QUEUED_BYTES = 2 * MAX_APPEND_BYTES_IN_FLIGHT + HeapLimit.LARGE_BATCHES.value();
 
     TopicsView topics();
 

@@ -1,5 +1,6 @@
 package io.mainstay.topics.batch;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.topics.rules.BatchRules;
 
 import org.apache.kafka.common.InvalidRecordException;
@@ -21,8 +22,7 @@ final class SnappyLengthValidator {
 
     /// A block is decompressed as a whole, so this bounds the heap that one batch can use.
     private static final long MAX_BLOCK_BYTES =
-            Math.min(
-                    BatchRules.MAX_DECOMPRESSED_RECORD_BYTES, Runtime.getRuntime().maxMemory() / 8);
+            Math.min(BatchRules.MAX_DECOMPRESSED_RECORD_BYTES, HeapLimit.TOPIC_RECORD.value());
 
     private SnappyLengthValidator() {}
 

@@ -2,6 +2,7 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
@@ -21,10 +22,9 @@ import java.util.function.Function;
 /// Thread-safe.
 public final class ConsumerGroupCoordinators implements AutoCloseable {
 
-    /// The namespaces besides `default` whose write buffers fit into a sixteenth of the heap.
+    /// The namespaces besides `default` whose write buffers fit into the heap.
     private static final long MAX_BUFFERED_NAMESPACES =
-            Runtime.getRuntime().maxMemory()
-                    / 16
+            HeapLimit.COORDINATOR_BUFFERS.value()
                     / ConsumerGroupCoordinator.NAMESPACE_PARTITIONS
                     / CoordinatorAssembly.MAX_BUFFER_BYTES;
 

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.topics.api.AppendOutcome;
@@ -38,9 +39,8 @@ final class CompactionScheduler {
     /// Caps `segment.bytes`: this many dirty bytes always make a partition a candidate.
     private static final long MAX_DIRTY_THRESHOLD_BYTES = 16L << 20;
 
-    /// The memory for the offset map: 1/32 of the heap, or 350,000 keys per 256 MiB of heap.
-    private static final long OFFSET_MAP_BYTES =
-            Math.max(1L << 20, Runtime.getRuntime().maxMemory() / 32);
+    /// The memory for the offset map: 350,000 keys per 256 MiB of heap.
+    private static final long OFFSET_MAP_BYTES = HeapLimit.COMPACTION_MAP.value();
 
     private static final long WRITE_TIMEOUT_SECONDS = 30;
 

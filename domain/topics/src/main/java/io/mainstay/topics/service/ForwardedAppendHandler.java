@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Result;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
 final class ForwardedAppendHandler {
     private static final long UPLOAD_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long MAX_UPLOAD_BYTES =
-            Math.max(BatchRules.MAX_BATCH_BYTES, Runtime.getRuntime().maxMemory() / 8);
+            Math.max(BatchRules.MAX_BATCH_BYTES, HeapLimit.LARGE_BATCHES.value());
 
     private final Supplier<TopicsView> topics;
     private final PartitionGroupLookup partitions;

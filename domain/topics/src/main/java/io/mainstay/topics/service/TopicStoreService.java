@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
@@ -64,17 +65,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(5);
     private static final int READERS = 2;
 
-    /// A codec thread may hold a batch of the largest size twice.
-    private static final long HEAP_BYTES_PER_CODEC_THREAD = 256 << 20;
-
     /// At least two, so that one expensive partition does not block all others.
     private static final int CODEC_THREADS =
             Math.clamp(
-                    Math.min(
-                            Runtime.getRuntime().availableProcessors() / 2,
-                            Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CODEC_THREAD),
+                    Runtime.getRuntime().availableProcessors() / 2,
                     2,
-                    8);
+                    HeapLimit.CODEC_THREADS.intValue());
 
     private final Platform platform;
     private final int node;

@@ -1,5 +1,6 @@
 package io.mainstay.topics.stream;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Header;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
@@ -30,7 +31,7 @@ public final class RecordBatchCodec {
     /// The limit for the heap of one record, because a small batch can expand to any size. A
     /// delivery copies the record twice more.
     private static final long MAX_RECORD_BYTES =
-            Math.max(BatchRules.MAX_BATCH_BYTES + 1024L, Runtime.getRuntime().maxMemory() / 8);
+            Math.max(BatchRules.MAX_BATCH_BYTES + 1024L, HeapLimit.TOPIC_RECORD.value());
 
     /// A read stops after this many bytes of records, because compressed batches may hold far more.
     private static final int MAX_READ_BYTES = 8 << 20;

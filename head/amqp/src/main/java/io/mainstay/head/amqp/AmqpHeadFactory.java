@@ -132,7 +132,9 @@ public final class AmqpHeadFactory implements HeadFactory {
         ClientServices clients =
                 new ClientServices(
                         messaging,
-                        new ClientQuotas(values.intValue("amqp.max-connections")),
+                        new ClientQuotas(
+                                values.intValue("amqp.max-connections"),
+                                context.platform().memory()),
                         services.get(PublishAlarm.class),
                         DirectReplyRouter.start(messaging.replyForwarder()),
                         services.find(FencingTokenValidator.class)

@@ -5,6 +5,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.backup.CommitGate;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.messaging.ConnectionCleanupTracker;
@@ -59,7 +60,7 @@ final class AmqpFixture implements AutoCloseable {
         ClientServices services =
                 new ClientServices(
                         messaging,
-                        new ClientQuotas(config.maxConnections()),
+                        new ClientQuotas(config.maxConnections(), MemoryTree.ofJvm(0)),
                         alarm,
                         DirectReplyRouter.start(messaging.replyForwarder()),
                         (_, lock, token) -> lock.equals("held") && token == 7,

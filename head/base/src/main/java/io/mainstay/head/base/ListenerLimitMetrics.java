@@ -2,25 +2,28 @@ package io.mainstay.head.base;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 
-import java.util.function.LongSupplier;
+import java.util.List;
 
 /// Registers the use and the size of the limits that all HTTP and gRPC ports of a process share.
 public record ListenerLimitMetrics(MetricRegistry meters) {
 
-    public void memory(String pool, LongSupplier usedBytes, long maxBytes) {
+    private void memory(String pool, MemoryPool memory) {
         meters.gauge(
                 Metric.of("mainstay.listener.memory.used", "Memory that HTTP and gRPC clients hold")
                         .withUnit("bytes")
                         .withLabel("pool", pool),
-                usedBytes::getAsLong);
+                memory::usedBytes);
         meters.gauge(
                 Metric.of(
                                 "mainstay.listener.memory.limit",
                                 "Memory above which requests are rejected or connections closed")
                         .withUnit("bytes")
                         .withLabel("pool", pool),
-                () -> maxBytes);
+                memory::limitBytes);
     }
 
     public void connections(String pool, ConnectionLimiter limiter) {
@@ -42,9 +45,17 @@ public record ListenerLimitMetrics(MetricRegistry meters) {
                 limiter::timesReached);
     }
 
-    public void unreadOutput() {
-        UnreadOutputAccount.Budget budget = UnreadOutputAccount.Budget.SHARED;
-        memory("unread-output", budget.usedBytes()::get, budget.maxBytes());
+    public void memory(MemoryTree tree) {
+        for (PoolKind kind :
+                List.of(
+                        PoolKind.HTTP_BODIES,
+                        PoolKind.HTTP_HEADERS,
+                        PoolKind.HTTP_PIPELINED,
+                        PoolKind.GRPC,
+                        PoolKind.GRPC_ANONYMOUS,
+                        PoolKind.UNREAD_OUTPUT)) {
+            memory(kind.externalName(), tree.pool(kind));
+        }
         meters.counter(
                 Metric.of(
                         "mainstay.listener.slow.readers.closed",

@@ -1,5 +1,7 @@
 package io.mainstay.head.base;
 
+import io.mainstay.common.memory.HeapLimit;
+
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -7,11 +9,9 @@ import java.util.function.LongSupplier;
 /// 64 KiB. At the limit, a new handshake replaces only a slow one, so that those of a burst do not
 /// abort each other. Thread-safe.
 public final class PendingTlsHandshake implements ConnectionLimiter.Connection {
-    private static final int HANDSHAKES_PER_MIB = 4;
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final ConnectionLimiter PENDING =
-            new ConnectionLimiter(
-                    "pending TLS", (Runtime.getRuntime().maxMemory() >> 20) * HANDSHAKES_PER_MIB);
+            new ConnectionLimiter("pending TLS", HeapLimit.TLS_HANDSHAKES.value());
 
     private final LongSupplier nanoTime;
     private final Runnable close;

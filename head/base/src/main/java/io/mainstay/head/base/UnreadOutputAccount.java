@@ -1,5 +1,7 @@
 package io.mainstay.head.base;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,15 +22,6 @@ public final class UnreadOutputAccount {
     static final int STALL_SECONDS = 10;
     static final int SMALL_BYTES = 64 << 10;
 
-    /// The unread output of all connections, and its limit. Thread-safe.
-    public record Budget(AtomicLong usedBytes, long maxBytes) {
-        public static final Budget SHARED = forHeap(Runtime.getRuntime().maxMemory());
-
-        public static Budget forHeap(long bytes) {
-            return new Budget(new AtomicLong(), bytes / 3);
-        }
-    }
-
     /// The output side of a connection.
     public interface Output {
         /// Returns 0 once the connection is closed.
@@ -42,13 +35,13 @@ public final class UnreadOutputAccount {
         String client();
     }
 
-    private final Budget budget;
+    private final MemoryPool budget;
     private final Output output;
     private long countedBytes;
     private int stalledSeconds;
     private boolean isTimerSet;
 
-    public UnreadOutputAccount(Budget budget, Output output) {
+    public UnreadOutputAccount(MemoryPool budget, Output output) {
         this.budget = budget;
         this.output = output;
     }
@@ -60,9 +53,9 @@ public final class UnreadOutputAccount {
             onDrained();
             return;
         }
-        budget.usedBytes().addAndGet(bytes - countedBytes);
+        budget.add(bytes - countedBytes);
         countedBytes = bytes;
-        abortIfOthersHold(bytes > SMALL_BYTES ? budget.maxBytes() : budget.maxBytes() * 3 / 2);
+        abortIfOthersHold(bytes > SMALL_BYTES ? budget.limitBytes() : budget.limitBytes() * 3 / 2);
         setTimer();
     }
 
@@ -70,7 +63,7 @@ public final class UnreadOutputAccount {
     public void onDrained() {
         long freed = countedBytes == 0 ? 0 : countedBytes - output.unreadBytes();
         if (freed > 0) {
-            budget.usedBytes().addAndGet(-freed);
+            budget.release(freed);
             countedBytes -= freed;
             stalledSeconds = 0;
         }
@@ -87,13 +80,13 @@ public final class UnreadOutputAccount {
         isTimerSet = false;
         onDrained();
         if (countedBytes > 0 && ++stalledSeconds >= STALL_SECONDS) {
-            abortIfOthersHold(budget.maxBytes() / 2);
+            abortIfOthersHold(budget.limitBytes() / 2);
         }
         setTimer();
     }
 
     private void abortIfOthersHold(long limit) {
-        if (budget.usedBytes().get() - countedBytes <= limit) {
+        if (budget.usedBytes() - countedBytes <= limit) {
             return;
         }
         long count = CLOSED_CONNECTIONS.incrementAndGet();

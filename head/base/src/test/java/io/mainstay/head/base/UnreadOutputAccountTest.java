@@ -2,17 +2,17 @@ package io.mainstay.head.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicLong;
 
 class UnreadOutputAccountTest {
     private static final int LIMIT = 1 << 20;
 
-    private final UnreadOutputAccount.Budget budget =
-            new UnreadOutputAccount.Budget(new AtomicLong(), LIMIT);
+    private final MemoryPool budget = MemoryPool.withLimit(LIMIT);
     private final Queue<Runnable> timers = new ArrayDeque<>();
 
     private final class Client implements UnreadOutputAccount.Output {
@@ -63,7 +63,7 @@ class UnreadOutputAccountTest {
 
         large.bytes = 0;
         passSeconds(1);
-        assertThat(budget.usedBytes()).hasValue(0);
+        assertThat(budget.usedBytes()).isZero();
         assertThat(timers).isEmpty();
     }
 

@@ -1,10 +1,13 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegistryView;
 
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// Manages the response caches of all namespaces. The caches of `default` are permanent. Another
 /// namespace gets caches on the first read that finds it non-empty, and loses them after one minute
@@ -16,13 +19,18 @@ final class EurekaCacheManager {
     static final int MAX_NAMESPACES = 512;
 
     private final Clock clock;
+    private final MemoryTree memory;
     private final NamespaceResponseCaches defaultCaches;
     private final ConcurrentHashMap<String, NamespaceResponseCaches> otherCaches =
             new ConcurrentHashMap<>();
 
-    EurekaCacheManager(Clock clock) {
+    EurekaCacheManager(Clock clock, MemoryTree memory) {
+        this.memory = memory;
         this.clock = clock;
-        this.defaultCaches = new NamespaceResponseCaches(clock);
+        this.defaultCaches = new NamespaceResponseCaches(clock, memory);
+        Runnable shrinker = () -> forEach(EurekaResponseCache::shrink);
+        memory.pool(PoolKind.EUREKA_INSTANCES).shrinkWith(shrinker);
+        memory.pool(PoolKind.EUREKA_DOCUMENTS).shrinkWith(shrinker);
     }
 
     /// Returns the cache for documents built from `view`.
@@ -35,11 +43,14 @@ final class EurekaCacheManager {
         if (caches == null) {
             // Do not cache an empty namespace: clients can request arbitrary names.
             boolean empty = view.services().isEmpty() && view.recent().isEmpty();
+            if (empty || otherCaches.size() >= MAX_NAMESPACES) {
+                EurekaResponseCache throwaway = new EurekaResponseCache(format, memory);
+                throwaway.close();
+                return throwaway;
+            }
             caches =
-                    empty || otherCaches.size() >= MAX_NAMESPACES
-                            ? new NamespaceResponseCaches(clock)
-                            : otherCaches.computeIfAbsent(
-                                    namespace, _ -> new NamespaceResponseCaches(clock));
+                    otherCaches.computeIfAbsent(
+                            namespace, _ -> new NamespaceResponseCaches(clock, memory));
         }
         return caches.of(format);
     }
@@ -54,6 +65,17 @@ final class EurekaCacheManager {
         defaultCaches.evictIdle();
         // A reader that has just obtained a removed cache can still use it; the next read creates a
         // new one.
-        otherCaches.values().removeIf(NamespaceResponseCaches::evictIdle);
+        otherCaches.forEach(
+                (namespace, caches) -> {
+                    if (caches.evictIdle()) {
+                        otherCaches.remove(namespace);
+                        caches.forEach(EurekaResponseCache::close);
+                    }
+                });
+    }
+
+    private void forEach(Consumer<EurekaResponseCache> action) {
+        otherCaches.values().forEach(caches -> caches.forEach(action));
+        defaultCaches.forEach(action);
     }
 }

@@ -47,9 +47,8 @@ public final class EurekaHead implements Head {
             Platform platform,
             Vertx vertx)
             throws PortUnavailableException {
-        EurekaCacheManager caches = new EurekaCacheManager(platform.clock());
-        EurekaReadHandler reads =
-                new EurekaReadHandler(vertx, peers.outbound(), platform.clock(), caches);
+        EurekaCacheManager caches = new EurekaCacheManager(platform.clock(), platform.memory());
+        EurekaReadHandler reads = new EurekaReadHandler(vertx, peers.outbound(), platform, caches);
         EurekaWriteHandler writes = new EurekaWriteHandler(peers);
         EurekaCalls calls =
                 new EurekaCalls(

@@ -1,6 +1,5 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.vertx.core.buffer.Buffer;
 
@@ -45,10 +44,10 @@ final class EurekaPeerCodec {
             json.appendString(",\"status\":\"" + item.status() + "\"");
             json.appendString(",\"overriddenStatus\":\"" + fields.overriddenStatus() + "\"");
             if (item.action() == OutboundReplicationItem.Action.Register) {
-                EncodedInstance part =
-                        new EncodedInstance(EurekaFormat.JSON.encode(item.instance()), Kind.ADDED);
-                json.appendString(",\"instanceInfo\":").appendBytes(part.encoded());
-                json.appendBytes(EurekaFormat.JSON.tail(part.kind()));
+
+                json.appendString(",\"instanceInfo\":")
+                        .appendBytes(EurekaFormat.JSON.encode(item.instance()));
+                json.appendBytes(EurekaFormat.JSON.tail(Kind.ADDED));
             }
         }
     }

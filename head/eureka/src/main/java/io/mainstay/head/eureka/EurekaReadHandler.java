@@ -1,17 +1,19 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedApp;
-import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
+import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.ReservationQueue;
+import io.mainstay.head.eureka.EurekaDocument.App;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.Platform;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
-import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -28,80 +30,102 @@ import java.util.function.Function;
 /// view. The full fetch of a large registry, including its hash, may be up to 500 ms stale.
 final class EurekaReadHandler {
 
-    /// A document is built in memory, at about 3 KB per instance. The minimum is the default of `registry.max-instances`.
-    private static final long MAX_DOCUMENT_INSTANCES =
-            Math.max(200_000, Runtime.getRuntime().maxMemory() / (8 << 10));
+    /// A document with more instances is encoded on a worker thread from the start.
+    private static final int MAX_INLINE_INSTANCES = 64;
 
     private final Vertx vertx;
+    private final ReservationQueue streams;
     private final ServiceRegistry registry;
     private final Clock clock;
     private final EurekaCacheManager caches;
 
     EurekaReadHandler(
-            Vertx vertx, ServiceRegistry registry, Clock clock, EurekaCacheManager caches) {
+            Vertx vertx, ServiceRegistry registry, Platform platform, EurekaCacheManager caches) {
         this.vertx = vertx;
         this.registry = registry;
-        this.clock = clock;
+        this.clock = platform.clock();
+        this.streams = new ReservationQueue(platform.memory().pool(PoolKind.EUREKA_STREAMS));
         this.caches = caches;
     }
 
     void fetchAll(HttpServerRequest request, EurekaFormat format, String namespace) {
-        RegistryView view = registry.view(namespace);
-        if (rejectIfTooLarge(request, view)) {
-            return;
-        }
-        EurekaResponseCache cache = caches.of(view, format);
-        long now = clock.nanoTime();
-        boolean gzip = EurekaResponses.acceptsGzip(request);
-        EurekaResponseBody fresh = cache.freshFull(view, now);
-        if (fresh != null && fresh.isReady(gzip)) {
-            EurekaResponses.sendDocument(request, format, fresh);
-        } else if (view.services().size() + view.recent().size() == 0) {
-            EurekaResponses.sendDocument(request, format, cache.buildFull(view, now));
-        } else {
-            // Assemble and compress megabytes off the event loop. The tasks run in order, so a
-            // second request finds the body already built.
-            vertx.executeBlocking(() -> buildFullBody(cache, view, now, gzip), true)
-                    .onSuccess(body -> EurekaResponses.sendDocument(request, format, body))
-                    .onFailure(failure -> EurekaResponses.sendError(request, 500, ""));
-        }
-    }
-
-    private static boolean rejectIfTooLarge(HttpServerRequest request, RegistryView view) {
-        long instances = 0;
-        for (int count : view.statusCounts().values()) {
-            instances += count;
-        }
-        if (instances <= MAX_DOCUMENT_INSTANCES) {
-            return false;
-        }
-        EurekaResponses.sendError(
-                request,
-                503,
-                "Fetch rejected: the namespace has %d instances, and this heap allows %d in one response. Fetch single services, or use the streaming protocol."
-                        .formatted(instances, MAX_DOCUMENT_INSTANCES));
-        return true;
-    }
-
-    private static EurekaResponseBody buildFullBody(
-            EurekaResponseCache cache, RegistryView view, long now, boolean gzip) {
-        EurekaResponseBody cached = cache.freshFull(view, now);
-        EurekaResponseBody body = cached != null ? cached : cache.buildFull(view, now);
-        if (gzip) {
-            body.gzipped();
-        } else {
-            body.plain();
-        }
-        return body;
+        sendCached(request, format, namespace, false);
     }
 
     void fetchDelta(HttpServerRequest request, EurekaFormat format, String namespace) {
+        sendCached(request, format, namespace, true);
+    }
+
+    private void sendCached(
+            HttpServerRequest request, EurekaFormat format, String namespace, boolean isDelta) {
         RegistryView view = registry.view(namespace);
-        if (rejectIfTooLarge(request, view)) {
+        EurekaResponseCache cache = caches.of(view, format);
+        EurekaBodyCache bodies = cache.body(isDelta, EurekaResponses.acceptsGzip(request));
+        long now = clock.nanoTime();
+        EurekaResponseBody body = bodies.fresh(view, now);
+        int instances = isDelta ? view.recent().size() : EurekaBodyCache.instanceCount(view);
+        if (body == null && instances <= MAX_INLINE_INSTANCES) {
+            body = encodeIfSmall(request, cache, bodies.documentOf(view));
+            if (body != null) {
+                bodies.put(view, now, body);
+                cache.evictRemoved(view);
+            }
+        }
+        if (body != null) {
+            EurekaResponses.sendDocument(request, format, body);
             return;
         }
-        EurekaResponses.sendDocument(
-                request, format, caches.of(view, format).delta(view, clock.nanoTime()));
+        // The tasks run in order, so a second request finds the body already built.
+        vertx.executeBlocking(() -> Optional.ofNullable(freshOrBuilt(bodies, namespace, now)), true)
+                .onSuccess(
+                        built ->
+                                built.ifPresentOrElse(
+                                        whole ->
+                                                EurekaResponses.sendDocument(
+                                                        request, format, whole),
+                                        () ->
+                                                EurekaResponseStream.send(
+                                                        request,
+                                                        cache,
+                                                        streams,
+                                                        () ->
+                                                                bodies.documentOf(
+                                                                        registry.view(namespace)))))
+                .onFailure(_ -> EurekaResponses.sendError(request, 500, ""));
+    }
+
+    /// @param requestedAtNanos a body that was fresh at that time is good enough
+    private @Nullable EurekaResponseBody freshOrBuilt(
+            EurekaBodyCache bodies, String namespace, long requestedAtNanos) {
+        long now = clock.nanoTime();
+        RegistryView view = registry.view(namespace);
+        EurekaResponseBody cached = bodies.fresh(view, requestedAtNanos);
+        return cached != null ? cached : bodies.build(view, now);
+    }
+
+    private void send(
+            HttpServerRequest request, EurekaResponseCache cache, EurekaDocument document) {
+        EurekaResponseBody body =
+                document.instanceCount() <= MAX_INLINE_INSTANCES
+                        ? encodeIfSmall(request, cache, document)
+                        : null;
+        if (body != null) {
+            EurekaResponses.sendDocument(request, cache.format(), body);
+        } else {
+            EurekaResponseStream.send(request, cache, streams, () -> document);
+        }
+    }
+
+    /// Returns `null` if the document has several chunks, which would stall the event loop.
+    private static @Nullable EurekaResponseBody encodeIfSmall(
+            HttpServerRequest request, EurekaResponseCache cache, EurekaDocument document) {
+        try (var encoder =
+                new EurekaChunkEncoder(document, cache, EurekaResponses.acceptsGzip(request))) {
+            byte[] chunk = encoder.next();
+            return encoder.isDone()
+                    ? new EurekaResponseBody(Buffer.buffer(chunk), encoder.isGzipped())
+                    : null;
+        }
     }
 
     void fetchApp(HttpServerRequest request, EurekaFormat format, String namespace, String app) {
@@ -111,11 +135,7 @@ final class EurekaReadHandler {
             HttpResponses.empty(request, 404);
             return;
         }
-        EncodedApp part = caches.of(view, format).encodeApp(service);
-        EurekaResponses.sendDocument(
-                request,
-                format,
-                new EurekaResponseBody(EurekaDocumentWriter.application(format, part)));
+        send(request, caches.of(view, format), EurekaDocument.application(format, service));
     }
 
     void fetchInstance(HttpServerRequest request, EurekaFormat format, InstanceKey key) {
@@ -147,21 +167,20 @@ final class EurekaReadHandler {
         RegistryView view = registry.view(namespace);
         EurekaResponseCache cache = caches.of(view, format);
         Map<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
-        List<EncodedApp> apps = new ArrayList<>();
+        List<App> apps = new ArrayList<>();
         for (ServiceInstancesView service : view.services().values()) {
-            List<EncodedInstance> parts = new ArrayList<>();
+            List<RegisteredInstance> parts = new ArrayList<>();
             for (RegisteredInstance instance : service.instances()) {
                 if (Arrays.asList(vips.apply(instance).split(",")).contains(address)) {
-                    parts.add(cache.encodeInstance(instance, Kind.ADDED));
+                    parts.add(instance);
                     counts.merge(instance.status(), 1, Integer::sum);
                 }
             }
             if (!parts.isEmpty()) {
-                apps.add(new EncodedApp(service.service(), parts));
+                apps.add(App.of(service.service(), parts));
             }
         }
-        byte[] bytes = EurekaDocumentWriter.applications(format, -1, AppsHash.of(counts), apps);
-        EurekaResponses.sendDocument(request, format, new EurekaResponseBody(bytes));
+        send(request, cache, EurekaDocument.applications(format, -1, AppsHash.of(counts), apps));
     }
 
     private void sendInstance(
@@ -171,10 +190,6 @@ final class EurekaReadHandler {
             return;
         }
         RegistryView view = registry.view(instance.key().namespace());
-        EncodedInstance part = caches.of(view, format).encodeInstance(instance, Kind.ADDED);
-        EurekaResponses.sendDocument(
-                request,
-                format,
-                new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
+        send(request, caches.of(view, format), EurekaDocument.instance(format, instance));
     }
 }

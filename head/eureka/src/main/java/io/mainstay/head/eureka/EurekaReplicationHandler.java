@@ -1,6 +1,5 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
@@ -138,10 +137,10 @@ final class EurekaReplicationHandler {
         if (status != 200 || newer.isEmpty()) {
             return new ItemResult(status, NO_ENTITY);
         }
-        EncodedInstance part =
-                new EncodedInstance(EurekaFormat.JSON.encode(newer.get()), Kind.ADDED);
+
         Buffer entity =
-                Buffer.buffer(part.encoded()).appendBytes(EurekaFormat.JSON.tail(part.kind()));
+                Buffer.buffer(EurekaFormat.JSON.encode(newer.get()))
+                        .appendBytes(EurekaFormat.JSON.tail(Kind.ADDED));
         return new ItemResult(409, entity.getBytes());
     }
 

@@ -4,12 +4,10 @@ import io.mainstay.head.web.HttpResponses;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 
 /// Maps registry outcomes to Eureka's status codes and sends responses.
 final class EurekaResponses {
-
-    /// Smaller bodies gain nothing from compression, or even grow.
-    private static final int MIN_GZIP_BYTES = 256;
 
     private static final CharSequence GZIP = HttpHeaders.createOptimized("gzip");
 
@@ -55,11 +53,14 @@ final class EurekaResponses {
         if (response.ended()) {
             return;
         }
+        putHeaders(response, format, body.isGzipped());
+        response.end(body.bytes());
+    }
+
+    static void putHeaders(HttpServerResponse response, EurekaFormat format, boolean isGzipped) {
         response.putHeader(HttpHeaders.CONTENT_TYPE, format.contentType);
-        if (body.size() >= MIN_GZIP_BYTES && acceptsGzip(request)) {
-            response.putHeader(HttpHeaders.CONTENT_ENCODING, GZIP).end(body.gzipped());
-        } else {
-            response.end(body.plain());
+        if (isGzipped) {
+            response.putHeader(HttpHeaders.CONTENT_ENCODING, GZIP);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -8,7 +7,6 @@ import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -95,12 +93,12 @@ final class EurekaWriteHandler {
                         origin(request, key.namespace()));
         if (status == 200 && newer.isPresent()) {
             EurekaFormat format = EurekaFormat.negotiate(request.headers());
-            EncodedInstance part = new EncodedInstance(format.encode(newer.get()), Kind.ADDED);
             request.response().setStatusCode(409);
             EurekaResponses.sendDocument(
                     request,
                     format,
-                    new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
+                    EurekaChunkEncoder.encode(
+                            format, newer.get(), EurekaResponses.acceptsGzip(request)));
         } else {
             HttpResponses.empty(request, status);
         }

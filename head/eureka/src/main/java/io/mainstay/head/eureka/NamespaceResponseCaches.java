@@ -1,11 +1,13 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.platform.Clock;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /// Holds one namespace's response caches, one per format. A cache is cleared after one minute
 /// without reads.
@@ -17,8 +19,8 @@ final class NamespaceResponseCaches {
         private final EurekaResponseCache cache;
         private final AtomicLong lastReadNanos = new AtomicLong();
 
-        Slot(EurekaFormat format) {
-            this.cache = new EurekaResponseCache(format);
+        Slot(EurekaFormat format, MemoryTree memory) {
+            this.cache = new EurekaResponseCache(format, memory);
         }
     }
 
@@ -27,9 +29,12 @@ final class NamespaceResponseCaches {
     /// Indexed by the format's ordinal.
     private final List<Slot> slots;
 
-    NamespaceResponseCaches(Clock clock) {
+    NamespaceResponseCaches(Clock clock, MemoryTree memory) {
         this.clock = clock;
-        this.slots = Arrays.stream(EurekaFormat.values()).map(Slot::new).toList();
+        this.slots =
+                Arrays.stream(EurekaFormat.values())
+                        .map(format -> new Slot(format, memory))
+                        .toList();
     }
 
     EurekaResponseCache of(EurekaFormat format) {
@@ -37,6 +42,10 @@ final class NamespaceResponseCaches {
                 Check.present(slots.get(format.ordinal()), "no cache slot for format %s", format);
         slot.lastReadNanos.set(clock.nanoTime());
         return slot.cache;
+    }
+
+    void forEach(Consumer<EurekaResponseCache> action) {
+        slots.forEach(slot -> action.accept(slot.cache));
     }
 
     /// Clears idle caches; called periodically. Returns true if all are idle.

@@ -3,7 +3,7 @@
 ///
 /// Accepts two dialects, Netflix's and Spring's, but always responds in the legacy format, because
 /// Spring's decoder fails on unknown fields. Everything runs on the connection's event loop; only
-/// large bodies are assembled on a worker thread.
+/// large bodies are encoded on a worker thread, and sent in chunks if they do not fit the cache.
 ///
 /// Start with [EurekaHead]. A request is parsed by [EurekaPath], routed by [EurekaCalls], and
 /// handled by [EurekaWriteHandler] or [EurekaReadHandler].

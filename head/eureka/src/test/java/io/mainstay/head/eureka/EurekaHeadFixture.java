@@ -1,5 +1,6 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.WebServerConfig;
@@ -27,13 +28,18 @@ final class EurekaHeadFixture implements AutoCloseable {
     private final EurekaHead head;
 
     EurekaHeadFixture(Path directory, Authenticator authenticator) throws IOException {
+        this(directory, authenticator, MemoryTree.ofJvm(0));
+    }
+
+    EurekaHeadFixture(Path directory, Authenticator authenticator, MemoryTree memory)
+            throws IOException {
         this.head =
                 EurekaHead.start(
                         new EurekaHeadConfig(
                                 WebServerConfig.plain("eureka", "127.0.0.1", 0), CONSOLE),
                         EurekaPeerBridge.none(registry),
                         authenticator,
-                        RealPlatform.at(directory),
+                        RealPlatform.at(directory, memory),
                         vertx);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
@@ -160,7 +161,7 @@ class EurekaNamespacesTest {
     @Test
     void namespaceCachesAreBoundedAndEvictedWhenIdle() {
         SimClock clock = new SimClock(0);
-        EurekaCacheManager caches = new EurekaCacheManager(clock);
+        EurekaCacheManager caches = new EurekaCacheManager(clock, MemoryTree.ofJvm(0));
         MapRegistry registry = new MapRegistry();
         assertThat(caches.of(registry.view("unknown"), EurekaFormat.JSON)).isNotNull();
         assertThat(caches.size()).isZero();
@@ -204,7 +205,7 @@ class EurekaNamespacesTest {
 
     @Test
     void emptyNamespaceIsNotCached() {
-        EurekaCacheManager caches = new EurekaCacheManager(new SimClock(0));
+        EurekaCacheManager caches = new EurekaCacheManager(new SimClock(0), MemoryTree.ofJvm(0));
         RegistryView empty = new RegistryView("a", 1, new TreeMap<>(), new TreeMap<>(), List.of());
         assertThat(caches.of(empty, EurekaFormat.JSON))
                 .isNotSameAs(caches.of(empty, EurekaFormat.JSON));

@@ -2,6 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -37,7 +38,7 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
     private static final long POLL_INTERVAL_MS = 50;
 
     /// No new keys are accepted above this size of the whole znode tree, which is held in memory.
-    private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_TREE_BYTES = HeapLimit.EXPIRING_ZNODES.value();
 
     private final Coordination coordination;
     private final Clock clock;

@@ -4512,7 +4512,7 @@ components:
     Memory:
       description: The memory use of a node.
       type: object
-      required: [neededBytes, heapUsedBytes, heapMaxBytes, state, stores]
+      required: [neededBytes, heapUsedBytes, heapMaxBytes, state, stores, buffers, direct, pools]
       properties:
         neededBytes: { type: integer, description: "The memory in use, excluding garbage." }
         heapUsedBytes: { type: integer }
@@ -4522,13 +4522,19 @@ components:
           type: object
           description: The stores that share `state`, by name.
           additionalProperties: { $ref: "#/components/schemas/MemoryUse" }
+        buffers: { $ref: "#/components/schemas/MemoryUse" }
+        direct: { $ref: "#/components/schemas/MemoryUse" }
+        pools:
+          type: object
+          description: The pools that hold memory, by name. Those on the heap share `buffers`, and the others `direct`.
+          additionalProperties: { $ref: "#/components/schemas/MemoryUse" }
     MemoryUse:
-      description: The estimated heap of stored state.
+      description: The estimated memory of stored state or of buffers.
       type: object
       required: [usedBytes, limitBytes]
       properties:
         usedBytes: { type: integer }
-        limitBytes: { type: integer, description: The size above which writes that add data are rejected. }
+        limitBytes: { type: integer, description: The size above which requests that need more wait or are rejected. }
     Journal:
       description: The stats of a node's journal.
       type: object

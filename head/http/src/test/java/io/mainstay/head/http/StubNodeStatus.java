@@ -29,7 +29,15 @@ final class StubNodeStatus implements NodeStatus {
                 0,
                 addresses(),
                 new HealthJson("HEALTHY", List.of(), List.of()),
-                new MemoryJson(0, 0, 0, new MemoryUseJson(0, 0), Map.of()),
+                new MemoryJson(
+                        0,
+                        0,
+                        0,
+                        new MemoryUseJson(0, 0),
+                        Map.of(),
+                        new MemoryUseJson(0, 0),
+                        new MemoryUseJson(0, 0),
+                        Map.of()),
                 new JournalJson(0, 0, 0, 0, 0, 0, 0, 0, 0, false, false),
                 List.of());
     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapLimit;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -32,17 +33,11 @@ import java.util.List;
 /// do not count.
 final class BoundedRequestReader extends ByteBufferAccessor {
 
-    /// The heap for each allowed element. A 256 MiB heap allows about 100,000.
-    private static final int HEAP_BYTES_PER_ELEMENT = 2_560;
-
     /// The heap that an element takes while its request is pending, with the handler's state.
     private static final int PARSED_BYTES_PER_ELEMENT = 256;
 
     /// Kafka's parser would copy tagged fields of any size. A client id has at most 32 KiB.
     private static final int MAX_HEADER_BYTES = 33 << 10;
-
-    /// The fraction (1/n) of the heap for the strings and byte arrays of a request.
-    private static final int COPY_HEAP_DIVISOR = 16;
 
     /// Max repeated names in a request whose response has all the members or offsets of each name.
     private static final int MAX_REPEATS = 16;
@@ -59,8 +54,8 @@ final class BoundedRequestReader extends ByteBufferAccessor {
 
     BoundedRequestReader(ByteBuffer bytes, long heapBytes) {
         super(bytes);
-        this.maxElements = heapBytes / HEAP_BYTES_PER_ELEMENT;
-        this.maxCopiedBytes = heapBytes / COPY_HEAP_DIVISOR;
+        this.maxElements = HeapLimit.KAFKA_REQUEST_ELEMENTS.share().applyTo(heapBytes);
+        this.maxCopiedBytes = HeapLimit.KAFKA_REQUEST_STRINGS.share().applyTo(heapBytes);
     }
 
     /// Parses the header of a request, and advances `request` to the body.

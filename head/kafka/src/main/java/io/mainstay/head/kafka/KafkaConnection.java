@@ -2,8 +2,10 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.memory.JvmMemory;
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.ReservationQueue.Reservation;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.kafka.RequestMemory.Reservation;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.netty.buffer.ByteBuf;
@@ -74,7 +76,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private static final String LOGIN_BUSY =
             "too many pending password checks or failed logins from its address";
 
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long HEAP_BYTES = JvmMemory.current().heapBytes();
+
+    /// A smaller parsed request is not counted, so ordinary clients work while memory is short.
+    private static final int PARSED_ALLOWANCE_BYTES = 64 << 10;
 
     /// Requests that may wait for a long time, and are useless without their response.
     private static final Set<Short> LONG_POLLS =
@@ -89,7 +94,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private final KafkaRoleAuthorizer roleAuthorizer;
     private final QuotaThrottle throttle;
     private final ProduceAdmission admission;
-    private final ParsedRequestMemory.Account parsedMemory;
+    private final MemoryAccount parsedMemory;
     private final KafkaListenerConfig listener;
     private final ListenerName listenerName;
     private @Nullable KafkaRequestDecoder decoder;
@@ -156,7 +161,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         this.roleAuthorizer = new KafkaRoleAuthorizer(authenticator);
         this.throttle = new QuotaThrottle(dispatcher.meter());
         this.admission = new ProduceAdmission(dispatcher.produceMemory());
-        this.parsedMemory = dispatcher.parsedMemory().newAccount();
+        this.parsedMemory = new MemoryAccount(dispatcher.parsedMemory());
         this.listener = listener;
         this.listenerName = new ListenerName(listener.name());
     }
@@ -339,7 +344,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         AbstractRequest request = reader.parse(requestContext);
         if (key != ApiKeys.PRODUCE) {
             // Produce requests wait for their memory instead, because a close may lose records.
-            parsedMemory.reserve(reader.parsedBytes());
+            reserveParsed(reader.parsedBytes());
         }
         InFlightRequest pending =
                 new InFlightRequest(
@@ -441,7 +446,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         if (ResponseErrorScanner.hasError(message)) {
             caller().traffic().onError();
         }
-        parsedMemory.release();
+        parsedMemory.releaseAll();
         inFlightBytes -= pending.bytes;
         int throttleMs = throttle.recordUsage(requestContext, pending.bytes, message);
         if (throttleMs > 0 && !disconnected) {
@@ -521,7 +526,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private void closeOnError(ChannelHandlerContext context, Exception cause) {
         closing = true;
         caller().traffic().onError();
-        parsedMemory.release();
+        parsedMemory.releaseAll();
         LOG.info(
                 "Disconnecting Kafka client {}: {}",
                 context.channel().remoteAddress(),
@@ -554,7 +559,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     public void channelInactive(ChannelHandlerContext context) {
         disconnected = true;
         throttle.cancel();
-        parsedMemory.release();
+        parsedMemory.releaseAll();
         if (halfClosedTimeout != null) {
             halfClosedTimeout.cancel(false);
         }
@@ -570,5 +575,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
         startNext(context);
         context.fireChannelInactive();
+    }
+
+    /// A request that is already parsed cannot wait for room. Its client reconnects and retries.
+    private void reserveParsed(long bytes) throws IOException {
+        if (bytes > PARSED_ALLOWANCE_BYTES && !parsedMemory.tryAddOrBeAlone(bytes)) {
+            throw new IOException(
+                    "its request needs %d bytes of heap, and the pending requests of all clients may take %d; give the node a larger heap"
+                            .formatted(bytes, parsedMemory.pool().limitBytes()));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.memory.ReservationQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -13,7 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Splits a connection's bytes into requests. A large request is read only when [RequestMemory] has
+/// Splits a connection's bytes into requests. A large request is read only when [ReservationQueue] has
 /// room for it, so many producers of large records get backpressure and not errors.
 ///
 /// ```
@@ -42,11 +43,11 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
     }
 
     private final int maxBytes;
-    private final RequestMemory memory;
+    private final ReservationQueue memory;
     private final BooleanSupplier authenticated;
     private final Runnable resume;
     private State state = State.NONE;
-    private RequestMemory.@Nullable Reservation reservation;
+    private ReservationQueue.@Nullable Reservation reservation;
     private @Nullable Future<?> progressCheck;
 
     /// The part of the large request received so far.
@@ -56,7 +57,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
 
     /// @param resume called when [#isPaused] has become false, except in [#onIdle]
     KafkaRequestDecoder(
-            int maxBytes, RequestMemory memory, BooleanSupplier authenticated, Runnable resume) {
+            int maxBytes, ReservationQueue memory, BooleanSupplier authenticated, Runnable resume) {
         super(maxBytes, 0, Integer.BYTES, 0, Integer.BYTES);
         this.maxBytes = maxBytes;
         this.memory = memory;
@@ -69,7 +70,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
         return state == State.WAITING || state == State.HANDLING;
     }
 
-    /// The bytes of an incomplete request, unless [RequestMemory] accounts for it.
+    /// The bytes of an incomplete request, unless [ReservationQueue] accounts for it.
     int bufferedBytes() {
         return actualReadableBytes();
     }
@@ -120,7 +121,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
             throw new TooLongFrameException(
                     "request of %d bytes is too large before authentication".formatted(length));
         }
-        RequestMemory.Reservation[] holder = new RequestMemory.Reservation[1];
+        ReservationQueue.Reservation[] holder = new ReservationQueue.Reservation[1];
         Runnable granted =
                 () -> {
                     if (reservation == holder[0] && state == State.WAITING) {
@@ -129,7 +130,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
                     }
                 };
         holder[0] =
-                new RequestMemory.Reservation(length, () -> context.executor().execute(granted));
+                new ReservationQueue.Reservation(length, () -> context.executor().execute(granted));
         reservation = holder[0];
         state = State.WAITING;
         if (memory.reserve(holder[0])) {

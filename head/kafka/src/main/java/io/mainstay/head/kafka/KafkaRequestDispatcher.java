@@ -3,9 +3,12 @@ package io.mainstay.head.kafka;
 import io.mainstay.access.api.Principal;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.ReservationQueue;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.QuotaStore;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
@@ -28,41 +31,27 @@ final class KafkaRequestDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRequestDispatcher.class);
 
-    /// The fraction (1/n) of the heap for records that clients have not read yet.
-    private static final int RESPONSE_HEAP_DIVISOR = 8;
-
-    /// The fraction (1/n) of the heap for large requests.
-    private static final int REQUEST_HEAP_DIVISOR = 8;
-
-    /// The fraction (1/n) of the heap for parsed requests. It has room for the largest one.
-    private static final int PARSED_HEAP_DIVISOR = 4;
-
     private final KafkaConfig config;
     private final KafkaVersionTable versions;
     private final Function<String, NamespaceHandlers> createHandlers;
     private final Map<String, NamespaceHandlers> byNamespace = new ConcurrentHashMap<>();
     private final Set<ApiKeys> supportedKeys;
     private final QuotaMeter meter;
-
-    private final ResponseMemory responseMemory =
-            new ResponseMemory(Runtime.getRuntime().maxMemory() / RESPONSE_HEAP_DIVISOR);
-
-    private final RequestMemory produceMemory =
-            new RequestMemory(TopicStore.MAX_APPEND_BYTES_IN_FLIGHT);
-
-    /// Matches the raft log's limit for large commands, so that producers wait instead of being
-    /// rejected.
-    private final RequestMemory requestMemory =
-            new RequestMemory(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
-
-    private final ParsedRequestMemory parsedMemory =
-            new ParsedRequestMemory(Runtime.getRuntime().maxMemory() / PARSED_HEAP_DIVISOR);
+    private final ResponseMemory responseMemory;
+    private final ReservationQueue produceMemory;
+    private final ReservationQueue requestMemory;
+    private final MemoryPool parsedMemory;
 
     private record NamespaceHandlers(
             KafkaHandlerRegistry registry, KafkaAclAuthorizer acls, TopicMetadataBarrier barrier) {}
 
     KafkaRequestDispatcher(KafkaConfig config, NodeServices services, Platform platform) {
         this.config = config;
+        MemoryTree memory = platform.memory();
+        this.responseMemory = new ResponseMemory(memory.pool(PoolKind.KAFKA_FETCHES));
+        this.produceMemory = new ReservationQueue(memory.pool(PoolKind.KAFKA_PRODUCE));
+        this.requestMemory = new ReservationQueue(memory.pool(PoolKind.KAFKA_LARGE_REQUESTS));
+        this.parsedMemory = memory.pool(PoolKind.KAFKA_REQUESTS);
         TopicNamespaces namespaces = services.get(TopicNamespaces.class);
         this.versions = new KafkaVersionTable(namespaces.in(NamespaceName.DEFAULT).transactions());
         this.createHandlers =
@@ -96,15 +85,15 @@ final class KafkaRequestDispatcher {
         return meter;
     }
 
-    RequestMemory produceMemory() {
+    ReservationQueue produceMemory() {
         return produceMemory;
     }
 
-    RequestMemory requestMemory() {
+    ReservationQueue requestMemory() {
         return requestMemory;
     }
 
-    ParsedRequestMemory parsedMemory() {
+    MemoryPool parsedMemory() {
         return parsedMemory;
     }
 

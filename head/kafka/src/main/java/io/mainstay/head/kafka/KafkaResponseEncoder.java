@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.StoredRecords.Piece;
 import io.netty.buffer.ByteBuf;
@@ -22,7 +23,7 @@ import java.util.List;
 final class KafkaResponseEncoder {
 
     /// Max size of a response apart from its records. A request can repeat a large item.
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final long MAX_BYTES = HeapLimit.KAFKA_RESPONSE.value();
 
     private KafkaResponseEncoder() {}
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.head.kafka.RequestMemory.Reservation;
+import io.mainstay.common.memory.ReservationQueue;
+import io.mainstay.common.memory.ReservationQueue.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +15,11 @@ import java.util.concurrent.Executor;
 /// Confined to the connection's event loop.
 final class ProduceAdmission {
 
-    private final RequestMemory memory;
+    private final ReservationQueue memory;
     private @Nullable Reservation reservation;
     private boolean granted;
 
-    ProduceAdmission(RequestMemory memory) {
+    ProduceAdmission(ReservationQueue memory) {
         this.memory = memory;
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.mainstay.common.memory.MemoryPool;
 
 /// Tracks the record bytes in fetch responses that clients have not read yet, across all
 /// connections. These bytes are on the heap, and thousands of slow clients may fetch at once. The
@@ -15,13 +15,12 @@ final class ResponseMemory {
     /// One response may use this fraction (1/n) of the free space.
     private static final int FREE_SPACE_DIVISOR = 8;
 
-    private final long maxBytes;
-    private final AtomicLong bytes = new AtomicLong();
+    private final MemoryPool pool;
 
-    /// @param maxBytes a soft limit for all responses; each may still have [#MIN_RESPONSE_BYTES],
+    /// @param pool its limit is soft: each response may still have [#MIN_RESPONSE_BYTES],
     ///     and one record batch of any size
-    ResponseMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
+    ResponseMemory(MemoryPool pool) {
+        this.pool = pool;
     }
 
     /// Reserves memory before reading the records of a response.
@@ -31,24 +30,24 @@ final class ResponseMemory {
     int reserve(int requested) {
         long limit =
                 Math.clamp(
-                        (maxBytes - bytes.get()) / FREE_SPACE_DIVISOR,
+                        (pool.limitBytes() - pool.usedBytes()) / FREE_SPACE_DIVISOR,
                         MIN_RESPONSE_BYTES,
                         MAX_RESPONSE_BYTES);
         int granted = (int) Math.clamp(requested, 0, limit);
-        bytes.addAndGet(granted);
+        pool.add(granted);
         return granted;
     }
 
     /// Counts a response of this size that waits for its client to read it.
     void add(long size) {
-        bytes.addAndGet(size);
+        pool.add(size);
     }
 
     void release(long size) {
-        bytes.addAndGet(-size);
+        pool.release(size);
     }
 
     long bytes() {
-        return bytes.get();
+        return pool.usedBytes();
     }
 }

@@ -2,6 +2,8 @@ package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ReservationQueue;
 import io.mainstay.platform.sim.Fuzzer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -45,7 +47,10 @@ class KafkaParsersFuzzTest {
         EmbeddedChannel channel =
                 new EmbeddedChannel(
                         new KafkaRequestDecoder(
-                                100 << 20, new RequestMemory(1 << 20), () -> false, () -> {}));
+                                100 << 20,
+                                new ReservationQueue(MemoryPool.withLimit(1 << 20)),
+                                () -> false,
+                                () -> {}));
         // Heap buffers count against the fuzzer's cap.
         channel.config().setAllocator(new UnpooledByteBufAllocator(false));
         try {

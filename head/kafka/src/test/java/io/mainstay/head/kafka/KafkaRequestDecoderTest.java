@@ -3,6 +3,8 @@ package io.mainstay.head.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.ReservationQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -22,7 +24,7 @@ class KafkaRequestDecoderTest {
     private static final int LARGE = 2 << 20;
     private static final int MAX = 4 << 20;
 
-    private final RequestMemory memory = new RequestMemory(3 << 20);
+    private final ReservationQueue memory = new ReservationQueue(MemoryPool.withLimit(3 << 20));
 
     private final class Client {
         final KafkaRequestDecoder decoder;

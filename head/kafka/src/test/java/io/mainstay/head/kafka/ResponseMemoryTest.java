@@ -2,6 +2,8 @@ package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.junit.jupiter.api.Test;
 
 /// Tests the size granted to a response while other responses wait for their clients.
@@ -10,7 +12,7 @@ class ResponseMemoryTest {
     private static final int MAX = 32 << 20;
     private static final int MIN = 64 << 10;
 
-    private final ResponseMemory memory = new ResponseMemory(MAX);
+    private final ResponseMemory memory = new ResponseMemory(MemoryPool.withLimit(MAX));
 
     @Test
     void reservationsShrinkUnderMemoryPressure() {
@@ -33,7 +35,7 @@ class ResponseMemoryTest {
 
     @Test
     void noResponseExceedsEightMebibytes() {
-        ResponseMemory large = new ResponseMemory(10L << 30);
+        ResponseMemory large = new ResponseMemory(MemoryPool.withLimit(10L << 30));
         assertThat(large.reserve(Integer.MAX_VALUE)).isEqualTo(8 << 20);
         assertThat(large.reserve(-1)).isZero();
     }

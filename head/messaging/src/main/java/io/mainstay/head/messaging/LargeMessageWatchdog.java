@@ -47,7 +47,7 @@ final class LargeMessageWatchdog {
         ClientQuotas quotas = socket.listener().services().quotas();
         if (awaitsInput()
                 && socket.activity.bytesIn.get() < minReceived
-                && quotas.inputLimit().isHalfFull()) {
+                && socket.activity.input.isPoolHalfFull()) {
             disconnect("sending");
         } else if (hasOutput() && sentBytes() < minSent && quotas.areLargeDeliveriesPaused()) {
             disconnect("reading");

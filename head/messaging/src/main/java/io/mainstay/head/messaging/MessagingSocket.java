@@ -58,7 +58,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     }
 
     private final MessagingListener listener;
-    final SocketActivityMonitor activity = new SocketActivityMonitor(this);
+    final SocketActivityMonitor activity;
     private @Nullable Channel channel;
     private ClientTraffic traffic = ClientTraffic.UNTRACKED;
     private @Nullable ListedConnection listed;
@@ -80,6 +80,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     protected MessagingSocket(MessagingListener listener) {
         this.listener = listener;
+        this.activity = new SocketActivityMonitor(this);
     }
 
     /// Adds the handlers that turn bytes into frames.

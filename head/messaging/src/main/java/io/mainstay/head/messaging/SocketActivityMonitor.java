@@ -1,7 +1,7 @@
 package io.mainstay.head.messaging;
 
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.client.NodeBufferLimit;
+import io.mainstay.messaging.client.LargeBufferAccount;
 import io.mainstay.messaging.client.SingleWriterCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -32,8 +32,8 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     private @Nullable Future<?> timer;
     private @Nullable Future<?> probe;
 
-    /// The count in the [NodeBufferLimit]: the largest input since frames last stopped waiting.
-    private long countedInputBytes;
+    /// Counts the largest input since frames last stopped waiting.
+    final LargeBufferAccount input;
 
     // Counted in checks, so that a stall of this node does not count against the client. A limit of
     // 0 is off.
@@ -44,6 +44,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     SocketActivityMonitor(MessagingSocket socket) {
         this.socket = socket;
+        this.input = socket.listener().services().quotas().newInputAccount();
         this.watchdog = new LargeMessageWatchdog(socket);
     }
 
@@ -109,8 +110,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
             return;
         }
         try {
-            countedInputBytes =
-                    inputLimit().grow(countedInputBytes, socket.incompleteInputBytes() + bytes);
+            input.growTo(socket.incompleteInputBytes() + bytes);
             watchdog.watch();
         } catch (ClientException full) {
             releaseInput(0);
@@ -119,15 +119,11 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     }
 
     boolean hasLargeInput() {
-        return countedInputBytes > 0;
+        return input.isCounted();
     }
 
     void releaseInput(long remainingBytes) {
-        countedInputBytes = inputLimit().shrink(countedInputBytes, remainingBytes);
-    }
-
-    private NodeBufferLimit inputLimit() {
-        return socket.listener().services().quotas().inputLimit();
+        input.shrinkTo(remainingBytes);
     }
 
     void stop() {

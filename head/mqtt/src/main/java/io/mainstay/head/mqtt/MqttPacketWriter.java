@@ -1,5 +1,6 @@
 package io.mainstay.head.mqtt;
 
+import io.mainstay.common.memory.JvmMemory;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.message.MqttApplicationMessage;
@@ -24,7 +25,6 @@ import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
-import io.netty.util.internal.PlatformDependent;
 
 import org.jspecify.annotations.Nullable;
 
@@ -230,7 +230,7 @@ final class MqttPacketWriter implements MqttTransport {
         return unread < MAX_UNREAD_BYTES
                 && ((channel.isWritable() && unread + bytes <= MIN_UNREAD_BYTES)
                         || PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() + bytes
-                                < PlatformDependent.maxDirectMemory() / 2);
+                                < JvmMemory.current().directBytes() / 2);
     }
 
     @Override

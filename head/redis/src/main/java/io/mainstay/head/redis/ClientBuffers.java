@@ -1,5 +1,6 @@
 package io.mainstay.head.redis;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.redis.wire.ReplyEncoder;
 import io.mainstay.head.redis.wire.RequestDecoder;
 import io.mainstay.head.redis.wire.RespProtocolException;
@@ -12,8 +13,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The input and output of one connection, within a budget that all Redis connections share.
 ///
@@ -29,10 +28,8 @@ final class ClientBuffers {
     /// The bytes that are not counted against the budget.
     private static final int ALLOWANCE_BYTES = 64 << 10;
 
-    record Budget(AtomicLong usedBytes, long maxBytes) {}
-
     private final Channel channel;
-    private final Budget budget;
+    private final MemoryPool budget;
     private final RedisStats stats;
     private final RequestDecoder decoder = new RequestDecoder();
     private final ReplyEncoder encoder;
@@ -40,7 +37,7 @@ final class ClientBuffers {
     private long countedBytes;
     private long waitingBytes;
 
-    ClientBuffers(Channel channel, Budget budget, RedisStats stats) {
+    ClientBuffers(Channel channel, MemoryPool budget, RedisStats stats) {
         this.channel = channel;
         this.budget = budget;
         this.stats = stats;
@@ -97,7 +94,7 @@ final class ClientBuffers {
     boolean isWritable() {
         return channel.isWritable()
                 || (unreadBytes() < MAX_UNREAD_BYTES
-                        && budget.usedBytes.get() < budget.maxBytes / 2);
+                        && budget.usedBytes() < budget.limitBytes() / 2);
     }
 
     private void send(ByteBuf chunk) {
@@ -118,12 +115,15 @@ final class ClientBuffers {
                         : 0;
         long growth = bytes - countedBytes;
         countedBytes = bytes;
-        if (growth != 0 && budget.usedBytes.addAndGet(growth) > budget.maxBytes && growth > 0) {
+        if (growth != 0) {
+            budget.add(growth);
+        }
+        if (growth > 0 && budget.usedBytes() > budget.limitBytes()) {
             LOG.warn(
                     "Disconnecting Redis client {}: it holds {} bytes of requests and unread replies, and all clients together exceed {} bytes",
                     channel.remoteAddress(),
                     bytes,
-                    budget.maxBytes);
+                    budget.limitBytes());
             channel.close();
             account();
         }

@@ -2,6 +2,7 @@ package io.mainstay.head.redis;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.redis.wire.RespProtocolException;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
@@ -117,6 +118,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
 
     boolean isAnonymousAllowed() {
         return isSentinelPort && head.isSentinelAnonymous();
+    }
+
+    @Override
+    public MemoryPool ownBufferPool() {
+        return head.budget();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.head.redis;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.platform.Clock;
@@ -15,7 +16,7 @@ record RedisHead(
         CommandRouter router,
         RedisTopology topology,
         RedisStats stats,
-        ClientBuffers.Budget budget,
+        MemoryPool budget,
         Set<RedisConnection> connections,
         Clock clock,
         String release,

@@ -1,6 +1,7 @@
 package io.mainstay.head.redis;
 
 import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -18,7 +19,6 @@ import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
-import io.netty.util.internal.PlatformDependent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Declares the ports and settings of the Redis protocol server, and starts it.
 public final class RedisHeadFactory implements HeadFactory {
@@ -49,9 +48,6 @@ public final class RedisHeadFactory implements HeadFactory {
     private static final String CLUSTER_ENABLED = "redis.report-cluster-enabled";
     private static final String MASTER_NAMES = "redis-sentinel.master-names";
     private static final String ANONYMOUS = "redis-sentinel.anonymous";
-
-    /// The share of the direct memory for requests and unread replies.
-    private static final int BUFFER_DIVISOR = 2;
 
     @Override
     public List<HeadPort> ports() {
@@ -138,9 +134,7 @@ public final class RedisHeadFactory implements HeadFactory {
                                 context.node().cluster(),
                                 values.list(MASTER_NAMES)),
                         new RedisStats(clock),
-                        new ClientBuffers.Budget(
-                                new AtomicLong(),
-                                PlatformDependent.maxDirectMemory() / BUFFER_DIVISOR),
+                        context.platform().memory().pool(PoolKind.REDIS_BUFFERS),
                         ConcurrentHashMap.newKeySet(),
                         clock,
                         context.node().version(),

@@ -2,6 +2,7 @@ package io.mainstay.head.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.redis.wire.RespProtocolException;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.platform.Clock;
@@ -9,8 +10,6 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
-
-import java.util.concurrent.atomic.AtomicLong;
 
 class ClientBuffersTest {
     private static final int MIB = 1 << 20;
@@ -29,7 +28,7 @@ class ClientBuffersTest {
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false);
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ClientBuffers.Budget budget = new ClientBuffers.Budget(new AtomicLong(), MIB);
+    private final MemoryPool budget = MemoryPool.withLimit(MIB);
     private final ClientBuffers buffers =
             new ClientBuffers(channel, budget, new RedisStats(STOPPED));
 
@@ -57,6 +56,6 @@ class ClientBuffersTest {
         assertThat(channel.isActive()).isTrue();
         receive(argument);
         assertThat(channel.isActive()).isFalse();
-        assertThat(budget.usedBytes()).hasValue(0);
+        assertThat(budget.usedBytes()).isZero();
     }
 }

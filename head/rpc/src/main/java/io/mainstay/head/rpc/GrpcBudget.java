@@ -1,9 +1,10 @@
 package io.mainstay.head.rpc;
 
+import io.mainstay.common.memory.JvmMemory;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.base.ConnectionLimiter;
-import io.mainstay.head.base.UnreadOutputAccount;
-
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The limits that all gRPC ports of a node share. Thread-safe.
 ///
@@ -13,27 +14,30 @@ import java.util.concurrent.atomic.AtomicLong;
 record GrpcBudget(
         ConnectionLimiter connections,
         ConnectionLimiter anonymousConnections,
-        Pool anonymous,
-        Pool loggedIn,
-        UnreadOutputAccount.Budget output) {
+        MemoryPool anonymous,
+        MemoryPool loggedIn,
+        MemoryPool output) {
+
     /// A connection with one call takes 10 KB, so an empty node stays just below the memory alarm.
     private static final int CONNECTIONS_PER_MIB = 50;
 
     private static final int RESERVED_MIB = 96;
 
-    static final GrpcBudget SHARED =
-            forHeap(Runtime.getRuntime().maxMemory(), UnreadOutputAccount.Budget.SHARED);
+    static final ConnectionLimiter CONNECTIONS = new ConnectionLimiter("gRPC", maxConnections());
+    static final ConnectionLimiter ANONYMOUS_CONNECTIONS =
+            new ConnectionLimiter("unauthenticated gRPC", maxConnections() / 2);
 
-    record Pool(AtomicLong usedBytes, long maxBytes) {}
-
-    static GrpcBudget forHeap(long bytes, UnreadOutputAccount.Budget output) {
-        long heapMib = bytes >> 20;
-        long usableMib = Math.max(heapMib / 2, heapMib - RESERVED_MIB);
+    static GrpcBudget in(MemoryTree memory) {
         return new GrpcBudget(
-                new ConnectionLimiter("gRPC", usableMib * CONNECTIONS_PER_MIB),
-                new ConnectionLimiter("unauthenticated gRPC", usableMib * CONNECTIONS_PER_MIB / 2),
-                new Pool(new AtomicLong(), bytes / 16),
-                new Pool(new AtomicLong(), bytes / 8),
-                output);
+                CONNECTIONS,
+                ANONYMOUS_CONNECTIONS,
+                memory.pool(PoolKind.GRPC_ANONYMOUS),
+                memory.pool(PoolKind.GRPC),
+                memory.pool(PoolKind.UNREAD_OUTPUT));
+    }
+
+    private static long maxConnections() {
+        long heapMib = JvmMemory.current().heapBytes() >> 20;
+        return Math.max(heapMib / 2, heapMib - RESERVED_MIB) * CONNECTIONS_PER_MIB;
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.rpc;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +21,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     private final AtomicInteger loggedInCalls = new AtomicInteger();
 
     // Guarded by this.
-    private GrpcBudget.Pool pool;
+    private MemoryPool pool;
     private long heldBytes;
 
     /// @param socket a context in front of the HTTP/2 handler, whose graceful close would keep the calls
@@ -44,7 +45,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     }
 
     synchronized boolean tryReserveCall(long bytes) {
-        return tryReserve(bytes, pool.maxBytes());
+        return tryReserve(bytes, pool.limitBytes());
     }
 
     /// Reserves memory for input. Open calls have half as much again, so that new ones cannot starve them.
@@ -52,16 +53,16 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     /// @param ownBytes the bytes that the call holds already. They do not count, so a single
     ///     message may be larger than the budget
     synchronized boolean tryReserveInput(long bytes, long ownBytes) {
-        return tryReserve(bytes, pool.maxBytes() * 3 / 2 + ownBytes);
+        return tryReserve(bytes, pool.limitBytes() * 3 / 2 + ownBytes);
     }
 
     /// Reserves memory for an incomplete frame. It has the highest limit, because a failure closes the connection.
     synchronized boolean tryReserveDecoder(long bytes) {
-        return tryReserve(bytes, pool.maxBytes() * 2 + heldBytes);
+        return tryReserve(bytes, pool.limitBytes() * 2 + heldBytes);
     }
 
     private boolean tryReserve(long bytes, long limit) {
-        if (heldBytes + bytes > ALLOWANCE_BYTES && pool.usedBytes().get() >= limit) {
+        if (heldBytes + bytes > ALLOWANCE_BYTES && pool.usedBytes() >= limit) {
             return false;
         }
         add(bytes);
@@ -76,7 +77,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
         long before = chargedBytes();
         heldBytes += bytes;
         if (chargedBytes() != before) {
-            pool.usedBytes().addAndGet(chargedBytes() - before);
+            pool.add(chargedBytes() - before);
         }
     }
 
@@ -87,10 +88,10 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     synchronized void onLogin() {
         loggedInCalls.incrementAndGet();
         if (!pool.equals(budget.loggedIn())) {
-            pool.usedBytes().addAndGet(-chargedBytes());
+            pool.add(-chargedBytes());
             budget.anonymousConnections().release(this);
             pool = budget.loggedIn();
-            pool.usedBytes().addAndGet(chargedBytes());
+            pool.add(chargedBytes());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.head.rpc;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.UnreadOutputAccount;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +21,7 @@ final class GrpcOutputMeter extends ChannelOutboundHandlerAdapter
     private long messageBytes;
 
     /// @param socket the first context of the pipeline
-    GrpcOutputMeter(UnreadOutputAccount.Budget budget, ChannelHandlerContext socket) {
+    GrpcOutputMeter(MemoryPool budget, ChannelHandlerContext socket) {
         this.socket = socket;
         this.account = new UnreadOutputAccount(budget, this);
     }

@@ -82,7 +82,7 @@ public final class GrpcServer implements Head {
     /// @param protocol adds the services to the server of each port
     public GrpcServer(
             ProtocolTraffic traffic, CallLimits limits, Consumer<NettyServerBuilder> protocol) {
-        this(GrpcBudget.SHARED, traffic, limits, protocol);
+        this(GrpcBudget.in(traffic.memory()), traffic, limits, protocol);
     }
 
     GrpcServer(
@@ -229,13 +229,7 @@ public final class GrpcServer implements Head {
     }
 
     public static void registerLimits(ListenerLimitMetrics metrics) {
-        GrpcBudget budget = GrpcBudget.SHARED;
-        metrics.connections("grpc", budget.connections());
-        metrics.connections("grpc-anonymous", budget.anonymousConnections());
-        metrics.memory("grpc", budget.loggedIn().usedBytes()::get, budget.loggedIn().maxBytes());
-        metrics.memory(
-                "grpc-anonymous",
-                budget.anonymous().usedBytes()::get,
-                budget.anonymous().maxBytes());
+        metrics.connections("grpc", GrpcBudget.CONNECTIONS);
+        metrics.connections("grpc-anonymous", GrpcBudget.ANONYMOUS_CONNECTIONS);
     }
 }

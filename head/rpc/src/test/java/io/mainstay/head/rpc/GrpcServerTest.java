@@ -15,8 +15,9 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.UnreadOutputAccount;
+import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -45,7 +46,6 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 
@@ -54,7 +54,12 @@ class GrpcServerTest {
 
     /// Allows 50 connections, 128 KiB before the login and 256 KiB after it.
     private final GrpcBudget budget =
-            GrpcBudget.forHeap(2 << 20, UnreadOutputAccount.Budget.forHeap(2 << 20));
+            new GrpcBudget(
+                    new ConnectionLimiter("gRPC", 50),
+                    new ConnectionLimiter("unauthenticated gRPC", 25),
+                    MemoryPool.withLimit(128 << 10),
+                    MemoryPool.withLimit(256 << 10),
+                    MemoryPool.withLimit((2 << 20) / 3));
 
     private final Queue<UnaryCall> waiting = new ConcurrentLinkedQueue<>();
     private final Queue<Status.Code> ended = new ConcurrentLinkedQueue<>();
@@ -119,9 +124,9 @@ class GrpcServerTest {
             respondToAll();
             until(
                     () ->
-                            budget.anonymous().usedBytes().get() == 0
-                                    && budget.output().usedBytes().get() == 0
-                                    && budget.loggedIn().usedBytes().get() == 0);
+                            budget.anonymous().usedBytes() == 0
+                                    && budget.output().usedBytes() == 0
+                                    && budget.loggedIn().usedBytes() == 0);
         }
     }
 
@@ -221,9 +226,9 @@ class GrpcServerTest {
     void cancelledCallsCountUntilTheirHandlersRespond() {
         ManagedChannel first = connect();
         call(first, 150, 10);
-        long bytes = budget.loggedIn().usedBytes().get();
+        long bytes = budget.loggedIn().usedBytes();
         first.shutdownNow();
-        until(() -> ended.size() == 150 && budget.loggedIn().usedBytes().get() > bytes);
+        until(() -> ended.size() == 150 && budget.loggedIn().usedBytes() > bytes);
 
         assertThat(call(connect(), 10, 10)).isOne();
     }
@@ -258,7 +263,7 @@ class GrpcServerTest {
             call.sendMessage(new byte[i]);
         }
 
-        until(() -> messages.get() == 2_000 && budget.anonymous().usedBytes().get() == 0);
+        until(() -> messages.get() == 2_000 && budget.anonymous().usedBytes() == 0);
         assertThat(ended).isEmpty();
     }
 
@@ -266,17 +271,17 @@ class GrpcServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"0040", "00400001040000000183", "00000101000000000183"})
     void incompleteFramesAreBounded(String hex) throws IOException {
-        AtomicLong used = budget.anonymous().usedBytes();
-        while (used.get() < 2 * budget.anonymous().maxBytes()) {
-            long before = used.get();
+        MemoryPool used = budget.anonymous();
+        while (used.usedBytes() < 2 * budget.anonymous().limitBytes()) {
+            long before = used.usedBytes();
             sendRaw(hex);
-            until(() -> used.get() > before);
+            until(() -> used.usedBytes() > before);
         }
-        long full = used.get();
+        long full = used.usedBytes();
 
         sendRaw(hex).getInputStream().readAllBytes();
 
-        assertThat(used).hasValue(full);
+        assertThat(used.usedBytes()).isEqualTo(full);
         assertThat(call(connect(), 1, 10)).isOne();
     }
 
@@ -329,7 +334,7 @@ class GrpcServerTest {
         assertThat(isClosed(sendRaw(headers("/t/Stream", ":authority", "x".repeat(15_000)))))
                 .isFalse();
 
-        assertThat(budget.anonymous().usedBytes()).hasValueGreaterThan(10_000);
+        assertThat(budget.anonymous().usedBytes()).isGreaterThan(10_000);
     }
 
     @Test
@@ -340,7 +345,7 @@ class GrpcServerTest {
             until(() -> !waiting.isEmpty());
             UnaryCall call = waiting.remove();
             call.execute(() -> call.respond(new byte[1 << 20]));
-            until(() -> budget.output().usedBytes().get() > budget.output().maxBytes());
+            until(() -> budget.output().usedBytes() > budget.output().limitBytes());
         }
 
         until(() -> isClosed(sockets.getLast()));

@@ -42,7 +42,7 @@ public final class StompHeadFactory extends MessagingHeadFactory {
                 new StompSharedState(
                         listener,
                         context.services().get(TopicFanout.class),
-                        new StompMetrics(),
+                        new StompMetrics(context.platform().memory()),
                         context.settings().list(HOST_NAMES.key()),
                         "Mainstay/" + context.node().version());
         WebSocketEndpoint web =

@@ -1,9 +1,11 @@
 package io.mainstay.head.stomp;
 
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of a node's STOMP ports. Thread-safe.
@@ -12,13 +14,20 @@ final class StompMetrics {
     final LongAdder delivered = new LongAdder();
     final LongAdder subscriptions = new LongAdder();
     final LongAdder slowSubscribers = new LongAdder();
-    final AtomicLong backlogBytes = new AtomicLong();
+
+    /// Counts a message that several connections share once for each.
+    final MemoryPool backlog;
 
     /// The number of [TopicBacklog]s that are not empty.
     final AtomicInteger backlogs = new AtomicInteger();
 
-    /// The size of the large topic messages in socket buffers.
-    final AtomicLong copyBytes = new AtomicLong();
+    /// The large topic messages in socket buffers.
+    final MemoryPool copies;
+
+    StompMetrics(MemoryTree memory) {
+        backlog = memory.pool(PoolKind.STOMP_BACKLOG);
+        copies = memory.pool(PoolKind.STOMP_COPIES);
+    }
 
     void register(MetricRegistry meters) {
         meters.counter(
@@ -43,6 +52,6 @@ final class StompMetrics {
                                 "mainstay.stomp.backlog",
                                 "Size of the topic messages that wait for slow STOMP clients")
                         .withUnit("bytes"),
-                backlogBytes::get);
+                backlog::usedBytes);
     }
 }

@@ -1,28 +1,21 @@
 package io.mainstay.head.stomp;
 
 import io.mainstay.messaging.message.StoredMessage;
-import io.netty.util.internal.PlatformDependent;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Holds a connection's fan-out messages while its socket is full. The fan-out never waits, so a client that falls too far behind is disconnected, and thus knows that it has missed messages.
 final class TopicBacklog {
     private static final long MAX_BYTES = 32L << 20;
 
-    /// The limit of all connections together. It counts a message that they share once for each.
-    private static final long NODE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
-
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /// Each socket gets its own copy of a message, so larger ones are written to a limited number at a time.
     private static final int LARGE_MESSAGE_BYTES = 64 << 10;
-
-    private static final long NODE_MAX_COPY_BYTES = PlatformDependent.maxDirectMemory() / 4;
 
     /// The time that a client has to read a large message while others wait for that memory.
     private static final long COPY_TIMEOUT_SECONDS = 15;
@@ -72,8 +65,8 @@ final class TopicBacklog {
     private boolean isFull() {
         StompMetrics node = connection.head.metrics();
         return bytes > MAX_BYTES
-                || (node.backlogBytes.get() > NODE_MAX_BYTES
-                        && bytes > NODE_MAX_BYTES / Math.max(1, node.backlogs.get()));
+                || (node.backlog.isFull()
+                        && bytes > node.backlog.limitBytes() / Math.max(1, node.backlogs.get()));
     }
 
     /// Returns whether the message may be written now. Otherwise [#drain] is called later.
@@ -86,9 +79,7 @@ final class TopicBacklog {
         if (size <= LARGE_MESSAGE_BYTES) {
             return true;
         }
-        AtomicLong copies = connection.head.metrics().copyBytes;
-        if (copies.get() < NODE_MAX_COPY_BYTES) {
-            copies.addAndGet(size);
+        if (connection.head.metrics().copies.addUnlessFull(size)) {
             copyBytes = size;
             copyTimer =
                     connection
@@ -118,7 +109,7 @@ final class TopicBacklog {
     }
 
     private void onCopyTimeout() {
-        if (connection.head.metrics().copyBytes.get() >= NODE_MAX_COPY_BYTES) {
+        if (connection.head.metrics().copies.isFull()) {
             disconnect();
             connection.channel().close();
         }
@@ -137,7 +128,7 @@ final class TopicBacklog {
         if (copyTimer != null) {
             copyTimer.cancel(false);
             copyTimer = null;
-            connection.head.metrics().copyBytes.addAndGet(-copyBytes);
+            connection.head.metrics().copies.release(copyBytes);
             copyBytes = 0;
         }
     }
@@ -163,7 +154,7 @@ final class TopicBacklog {
     private void count(long delta) {
         StompMetrics node = connection.head.metrics();
         node.backlogs.addAndGet(Long.signum(bytes + delta) - Long.signum(bytes));
-        node.backlogBytes.addAndGet(delta);
+        node.backlog.add(delta);
         bytes += delta;
     }
 }

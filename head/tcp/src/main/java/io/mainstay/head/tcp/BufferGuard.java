@@ -1,5 +1,6 @@
 package io.mainstay.head.tcp;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 /// that it has not read. Confined to the event loop.
 ///
 /// - A client with too much unread output is throttled: its socket is not read.
-/// - While all clients together hold too much, the larger ones are closed once they have stalled
+/// - While all clients together fill the pool, large requests are read one at a time.
+/// - While they hold half of it, the larger ones are closed once they have stalled
 ///   for [#STALL_SECONDS]. A client that makes progress is never closed.
 ///
 /// The guard sees no messages. It compares two numbers after each read from the socket, and runs a
@@ -32,6 +35,12 @@ final class BufferGuard extends ReadGate {
     private final TcpConnection connection;
     private final ConnectionMemory memory;
     private final long maxUnreadBytes;
+    private final MemoryPool pool;
+
+    /// False if the protocol charges [#pool], and limits its input.
+    private final boolean chargesPool;
+
+    private @Nullable InputThrottle throttle;
     private @Nullable Future<?> timer;
     private long countedBytes;
     private long bytesAtLastProgress;
@@ -41,13 +50,36 @@ final class BufferGuard extends ReadGate {
         this.protocol = protocol;
         this.connection = connection;
         this.memory = memory;
+        this.pool = Objects.requireNonNullElse(connection.ownBufferPool(), memory.held());
+        this.chargesPool = connection.ownBufferPool() == null;
         this.maxUnreadBytes = Math.min(connection.maxUnreadBytes(), memory.maxUnreadBytes());
+    }
+
+    /// One wakeup of the event loop can read a megabyte, which is too much while memory is short.
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        context.fireChannelRead(message);
+        if (pool.isFull()) {
+            onInput(context);
+        }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.fireChannelReadComplete();
+        onInput(context);
+    }
+
+    private void onInput(ChannelHandlerContext context) {
         check(context);
+        long input = connection.incompleteInputBytes();
+        if (throttle == null && input > ALLOWANCE_BYTES && chargesPool) {
+            throttle = new InputThrottle(memory, context.executor(), () -> check(context));
+        }
+        if (throttle != null && context.channel().isActive()) {
+            throttle.onInput(input > ALLOWANCE_BYTES ? input : 0);
+            check(context);
+        }
     }
 
     @Override
@@ -64,8 +96,11 @@ final class BufferGuard extends ReadGate {
         }
         long unread =
                 Math.max(0, OutputBacklog.bytesOf(channel) - connection.flowControlledBytes());
-        setPaused(context, unread > maxUnreadBytes);
-        long bytes = unread + connection.incompleteInputBytes() + connection.queuedOutputBytes();
+        setPaused(context, unread > maxUnreadBytes || isWaiting());
+        long input = connection.incompleteInputBytes();
+        long bytes = unread + input + connection.queuedOutputBytes();
+        // A decoder doubles its buffer as it grows, so input counts twice.
+        count(bytes > ALLOWANCE_BYTES ? bytes + input : 0);
         if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {
             bytesAtLastProgress = bytes;
             stalledSeconds = 0;
@@ -74,6 +109,10 @@ final class BufferGuard extends ReadGate {
             timer = context.executor().schedule(() -> onTimer(context), 1, TimeUnit.SECONDS);
         }
         return bytes;
+    }
+
+    private boolean isWaiting() {
+        return throttle != null && throttle.isPaused();
     }
 
     private void onTimer(ChannelHandlerContext context) {
@@ -85,11 +124,15 @@ final class BufferGuard extends ReadGate {
         boolean waitsForNode = channel.isWritable() && !channel.config().isAutoRead();
         if (bytes <= ALLOWANCE_BYTES || waitsForNode) {
             stalledSeconds = 0;
-            count(0);
+            if (throttle != null && throttle.hasTurn()) {
+                throttle.stop();
+            }
             return;
         }
-        count(bytes);
-        if (stalledSeconds >= STALL_SECONDS && memory.isExcessive(bytes)) {
+        boolean blocksOthers = throttle != null && throttle.hasTurn();
+        if (stalledSeconds >= STALL_SECONDS
+                && pool.usedBytes() > pool.limitBytes() / 2
+                && (blocksOthers || memory.isAboveAverage(countedBytes))) {
             LOG.warn(
                     "Disconnecting {} client {}: buffer memory is low, and it has held {} bytes of incomplete requests or unread responses for {} s",
                     protocol,
@@ -102,13 +145,23 @@ final class BufferGuard extends ReadGate {
     }
 
     private void count(long bytes) {
-        memory.updateHeld(countedBytes, bytes);
+        if (bytes == countedBytes) {
+            return;
+        }
+        long before = countedBytes;
         countedBytes = bytes;
+        memory.updateHeld(before, bytes);
+        if (chargesPool) {
+            pool.resize(before, bytes);
+        }
     }
 
     private void stop() {
         if (timer != null) {
             timer.cancel(false);
+        }
+        if (throttle != null) {
+            throttle.stop();
         }
         count(0);
     }

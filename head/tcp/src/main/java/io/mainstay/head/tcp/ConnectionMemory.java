@@ -1,46 +1,41 @@
 package io.mainstay.head.tcp;
 
-import io.netty.util.internal.PlatformDependent;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.ReservationQueue;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Accounts for the socket buffers that clients hold, across all protocols. Only a connection above
+/// Accounts for the socket buffers that clients hold, for one server. Only a connection above
 /// its allowance is counted, so ordinary traffic does not touch these counters. Thread-safe.
 final class ConnectionMemory {
 
-    /// The JVM has one limit for direct memory, so all of its servers share one instance.
-    static final ConnectionMemory PROCESS =
-            new ConnectionMemory(PlatformDependent.maxDirectMemory());
-
-    private static final int LOGIN_DIVISOR = 16;
     private static final int UNREAD_DIVISOR = 8;
 
-    /// Well below the watermark of the memory alarm.
-    private static final int HELD_DIVISOR = 2;
-
     private final long directBytes;
-    private final AtomicLong loginBytes = new AtomicLong();
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final MemoryPool login;
+    private final MemoryPool held;
+
+    private final ReservationQueue turns = new ReservationQueue(MemoryPool.withLimit(1));
+    private final AtomicLong ownBytes = new AtomicLong();
     private final AtomicInteger holders = new AtomicInteger();
 
-    /// @param directBytes the limit for direct memory
-    ConnectionMemory(long directBytes) {
-        this.directBytes = directBytes;
+    ConnectionMemory(MemoryTree memory) {
+        directBytes = memory.jvm().directBytes();
+        login = memory.pool(PoolKind.LOGIN_INPUT);
+        held = memory.pool(PoolKind.SOCKET_BUFFERS);
     }
 
     /// Counts input of a connection that has not logged in, unless all such input would exceed its
     /// limit.
     boolean tryAddLoginBytes(long bytes) {
-        boolean fits = loginBytes.addAndGet(bytes) <= directBytes / LOGIN_DIVISOR;
-        if (!fits) {
-            releaseLoginBytes(bytes);
-        }
-        return fits;
+        return login.tryAdd(bytes);
     }
 
     void releaseLoginBytes(long bytes) {
-        loginBytes.addAndGet(-bytes);
+        login.release(bytes);
     }
 
     /// The max output that one client may leave unread before its requests are throttled.
@@ -51,14 +46,23 @@ final class ConnectionMemory {
     /// Records that a connection now holds `after` bytes instead of `before`.
     void updateHeld(long before, long after) {
         if (before != after) {
-            heldBytes.addAndGet(after - before);
+            ownBytes.addAndGet(after - before);
             holders.addAndGet(Long.signum(after) - Long.signum(before));
         }
     }
 
-    /// Whether memory is short, and a connection with `bytes` holds at least the average.
-    boolean isExcessive(long bytes) {
-        long total = heldBytes.get();
-        return total > directBytes / HELD_DIVISOR && bytes >= total / Math.max(1, holders.get());
+    /// Whether a connection with `bytes` holds at least this server's average.
+    boolean isAboveAverage(long bytes) {
+        return bytes >= ownBytes.get() / Math.max(1, holders.get());
+    }
+
+    /// Returns the pool for incomplete input and unread output, which all servers share.
+    MemoryPool held() {
+        return held;
+    }
+
+    /// Returns the queue in which connections wait for their turn while that pool is full.
+    ReservationQueue turns() {
+        return turns;
     }
 }

@@ -1,6 +1,9 @@
 package io.mainstay.head.tcp;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.channel.ChannelPipeline;
+
+import org.jspecify.annotations.Nullable;
 
 /// One client connection of a binary protocol. Confined to its event loop.
 ///
@@ -42,6 +45,11 @@ public interface TcpConnection {
     /// applies if it is lower. It is high, because some clients do not read while they write.
     default long maxUnreadBytes() {
         return Long.MAX_VALUE;
+    }
+
+    /// Returns the pool to which the protocol itself charges its input and output, if it does.
+    default @Nullable MemoryPool ownBufferPool() {
+        return null;
     }
 
     /// Whether the connection streams its data with backpressure, and so needs no [BufferGuard].

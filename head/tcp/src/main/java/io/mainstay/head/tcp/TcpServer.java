@@ -92,6 +92,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final ProtocolTraffic traffic;
     private final String name;
     private final TcpLimits limits;
+    private final ConnectionMemory memory;
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup loops;
     private final List<Channel> listeners = new ArrayList<>();
@@ -112,6 +113,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         this.traffic = traffic;
         this.name = traffic.name();
         this.limits = limits;
+        this.memory = new ConnectionMemory(traffic.memory());
         this.loops =
                 new MultiThreadIoEventLoopGroup(
                         largeFanOut ? cores : initialLoops,
@@ -250,13 +252,13 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (connection.isAuthenticated()) {
             reads.onLoggedIn();
         } else {
-            channel.pipeline().addLast(new LoginGuard(name, connection, ConnectionMemory.PROCESS));
+            channel.pipeline().addLast(new LoginGuard(name, connection, memory));
         }
         if (!limits.idleTimeout().isZero()) {
             channel.pipeline().addLast(new IdleTimeoutHandler(limits.idleTimeout().toMillis()));
         }
         if (!connection.isStreaming()) {
-            channel.pipeline().addLast(new BufferGuard(name, connection, ConnectionMemory.PROCESS));
+            channel.pipeline().addLast(new BufferGuard(name, connection, memory));
         }
         connection.addHandlers(channel.pipeline());
     }

@@ -2,6 +2,8 @@ package io.mainstay.head.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.JvmMemory;
+import io.mainstay.common.memory.MemoryTree;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
@@ -19,8 +21,9 @@ class ConnectionGuardsTest {
 
     private static final int MIB = 1 << 20;
 
-    /// Allows 1 MiB before logins, 2 MiB of unread output each, and 8 MiB in total.
-    private final ConnectionMemory memory = new ConnectionMemory(16 * MIB);
+    /// Allows 1 MiB before logins, 2 MiB of unread output each, and 5.3 MiB in total.
+    private final ConnectionMemory memory =
+            new ConnectionMemory(new MemoryTree(JvmMemory.ofHeap(16 * MIB), 0));
 
     private final class Client implements TcpConnection {
         final EmbeddedChannel channel = new EmbeddedChannel();
@@ -175,8 +178,7 @@ class ConnectionGuardsTest {
 
     @Test
     void aStalledClientIsKeptWhileMemoryIsPlentiful() {
-        Client stalled = new Client(true).send(7 * MIB);
-
+        Client stalled = new Client(true).send(MIB);
         pass(10 * BufferGuard.STALL_SECONDS, stalled);
 
         assertThat(stalled.channel.isOpen()).isTrue();
@@ -199,7 +201,45 @@ class ConnectionGuardsTest {
         assertThat(List.of(stalled, small, progressing, backpressured))
                 .extracting(client -> client.channel.isOpen())
                 .containsExactly(false, true, true, true);
-        progressing.channel.close();
-        assertThat(memory.isExcessive(Long.MAX_VALUE)).isFalse();
+        List.of(small, progressing, backpressured).forEach(client -> client.channel.close());
+        assertThat(memory.held().usedBytes()).isZero();
+    }
+
+    @Test
+    void whileMemoryIsFullLargeRequestsAreReadInTurn() {
+        memory.held().add(6 * MIB);
+        Client first = new Client(true).send(MIB);
+        Client second = new Client(true).send(MIB);
+        Client third = new Client(true).send(MIB);
+        Client small = new Client(true).send(1_000);
+        assertThat(List.of(first, second, third, small))
+                .extracting(Client::isRead)
+                .containsExactly(true, false, false, true);
+
+        first.incomplete = 0;
+        first.send(1);
+        pass(1, second, third);
+
+        assertThat(List.of(first, second, third))
+                .extracting(Client::isRead)
+                .containsExactly(true, true, false);
+    }
+
+    @Test
+    void aClientThatStallsInItsTurnIsClosedButNotThoseThatWait() {
+        memory.held().add(6 * MIB);
+        Client stalled = new Client(true).send(MIB / 4);
+        Client waiting = new Client(true).send(MIB);
+        Client last = new Client(true).send(MIB);
+
+        pass(BufferGuard.STALL_SECONDS + 1, stalled, waiting, last);
+        assertThat(List.of(stalled, waiting, last))
+                .extracting(client -> client.channel.isOpen())
+                .containsExactly(false, true, true);
+        assertThat(List.of(waiting, last)).extracting(Client::isRead).containsExactly(true, false);
+
+        memory.held().release(6 * MIB);
+        last.channel.runPendingTasks();
+        assertThat(last.isRead()).isTrue();
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.head.web;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
@@ -32,17 +33,11 @@ public final class Gzip {
     /// Decompresses up to `maxBytes`, and stops as soon as the limit is exceeded.
     public static Result decompress(byte[] compressed, int maxBytes) {
         long ratioBytes = Math.max(RATIO_FREE_BYTES, (long) MAX_RATIO * compressed.length);
-        return decompress(compressed, Math.min(maxBytes, ratioBytes), 0);
+        return inflate(compressed, Math.min(maxBytes, ratioBytes));
     }
 
-    /// Decompresses data that this node compressed and whose original size is `bytes`.
-    public static Result decompressTrusted(byte[] compressed, int bytes) {
-        return decompress(compressed, bytes, bytes);
-    }
-
-    private static Result decompress(byte[] compressed, long limit, int expected) {
-        ByteArrayOutputStream decompressed =
-                new ByteArrayOutputStream(Math.max(BUFFER_BYTES, expected));
+    private static Result inflate(byte[] compressed, long limit) {
+        ByteArrayOutputStream decompressed = new ByteArrayOutputStream(BUFFER_BYTES);
         byte[] buffer = new byte[BUFFER_BYTES];
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
@@ -66,6 +61,11 @@ public final class Gzip {
             throw new UncheckedIOException(impossible);
         }
         return compressed.toByteArray();
+    }
+
+    /// Returns a stream that compresses as [#compress] does. Closing it writes the rest.
+    public static OutputStream newCompressor(ByteArrayOutputStream out) throws IOException {
+        return new FastGzip(out);
     }
 
     private static final class FastGzip extends GZIPOutputStream {

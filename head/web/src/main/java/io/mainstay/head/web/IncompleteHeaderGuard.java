@@ -1,5 +1,6 @@
 package io.mainstay.head.web;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,8 +13,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the heap that the headers of incomplete requests take. 32 KiB of short headers take about
 /// 1 MiB once decoded.
@@ -28,13 +27,7 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private static final int ALLOWANCE_BYTES = 8 << 10;
     private static final int BYTES_PER_HEADER = 128;
 
-    /// The estimated heap of the headers on all ports.
-    static final AtomicLong TOTAL_BYTES = new AtomicLong();
-
-    static final long MAX_TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
-    private final AtomicLong totalBytes;
-    private final long maxTotalBytes;
+    private final MemoryPool memory;
 
     private boolean isInBody;
     private boolean hasRequestLine;
@@ -48,13 +41,8 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     /// The size of the buffer that the decoder keeps for an incomplete line.
     private int bufferBytes;
 
-    IncompleteHeaderGuard() {
-        this(TOTAL_BYTES, MAX_TOTAL_BYTES);
-    }
-
-    IncompleteHeaderGuard(AtomicLong totalBytes, long maxTotalBytes) {
-        this.totalBytes = totalBytes;
-        this.maxTotalBytes = maxTotalBytes;
+    IncompleteHeaderGuard(MemoryPool memory) {
+        this.memory = memory;
     }
 
     /// Adds the guard to a connection before its first byte. Call on its event loop.
@@ -92,7 +80,7 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     /// Counts the headers at the start of `bytes`. Closes the connection if there is no room.
     private boolean admit(ChannelHandlerContext context, ByteBuf bytes) {
         bytes.forEachByte(this::count);
-        if (estimatedBytes > ALLOWANCE_BYTES && totalBytes.get() > maxTotalBytes) {
+        if (estimatedBytes > ALLOWANCE_BYTES && memory.usedBytes() > memory.limitBytes()) {
             close(context);
             return false;
         }
@@ -118,7 +106,7 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
             LOG.info(
                     "Closed connection from {}: the headers of all incomplete requests may take {} bytes",
                     context.channel().remoteAddress(),
-                    maxTotalBytes);
+                    memory.limitBytes());
             context.close();
         }
     }
@@ -127,10 +115,10 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext context) {
         long bytes = estimatedBytes + bufferBytes;
         if (bytes > reservedBytes
-                && totalBytes.get() > (bytes > ALLOWANCE_BYTES ? 1 : 2) * maxTotalBytes) {
+                && memory.usedBytes() > (bytes > ALLOWANCE_BYTES ? 1 : 2) * memory.limitBytes()) {
             close(context);
         } else if (bytes != reservedBytes && context.channel().isActive()) {
-            totalBytes.addAndGet(bytes - reservedBytes);
+            memory.add(bytes - reservedBytes);
             reservedBytes = bytes;
         }
         context.fireChannelReadComplete();
@@ -138,7 +126,7 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        totalBytes.addAndGet(-reservedBytes);
+        memory.add(-reservedBytes);
         reservedBytes = 0;
         context.fireChannelInactive();
     }

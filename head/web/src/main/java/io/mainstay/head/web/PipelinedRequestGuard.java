@@ -1,5 +1,6 @@
 package io.mainstay.head.web;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -11,8 +12,6 @@ import io.netty.util.ReferenceCountUtil;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the heap that pipelined requests take while they wait for earlier responses.
 ///
@@ -28,25 +27,14 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
     private static final int BYTES_PER_REQUEST = 256;
     private static final int BYTES_PER_HEADER = 128;
 
-    /// The estimated heap of the waiting requests on all ports.
-    static final AtomicLong TOTAL_BYTES = new AtomicLong();
-
-    static final long MAX_TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 8;
-
-    private final AtomicLong totalBytes;
-    private final long maxTotalBytes;
+    private final MemoryPool memory;
     private int pendingResponses;
     private long heldBytes;
     private boolean closed;
     private volatile boolean isIdle = true;
 
-    PipelinedRequestGuard() {
-        this(TOTAL_BYTES, MAX_TOTAL_BYTES);
-    }
-
-    PipelinedRequestGuard(AtomicLong totalBytes, long maxTotalBytes) {
-        this.totalBytes = totalBytes;
-        this.maxTotalBytes = maxTotalBytes;
+    PipelinedRequestGuard(MemoryPool memory) {
+        this.memory = memory;
     }
 
     /// Returns whether no request waits for its response. Callable from any thread.
@@ -75,13 +63,15 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
                         + request.uri().length()
                         + (long) BYTES_PER_HEADER * request.headers().size();
         heldBytes += bytes;
-        long limit = heldBytes > ALLOWANCE_BYTES ? maxTotalBytes : maxTotalBytes * 3 / 2;
-        if (totalBytes.addAndGet(bytes) > limit) {
+        long limit =
+                heldBytes > ALLOWANCE_BYTES ? memory.limitBytes() : memory.limitBytes() * 3 / 2;
+        memory.add(bytes);
+        if (memory.usedBytes() > limit) {
             LOG.info(
                     "Closed connection from {}: {} pipelined requests are pending, and those of all clients may take {} bytes",
                     context.channel().remoteAddress(),
                     pendingResponses,
-                    maxTotalBytes);
+                    memory.limitBytes());
             closed = true;
             context.close();
         }
@@ -112,6 +102,6 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
 
     private void release(long bytes) {
         heldBytes -= bytes;
-        totalBytes.addAndGet(-bytes);
+        memory.add(-bytes);
     }
 }

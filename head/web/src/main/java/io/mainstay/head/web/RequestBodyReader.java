@@ -1,11 +1,15 @@
 package io.mainstay.head.web;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.impl.ConnectionBase;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,25 +17,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A body above the limit gets 413: before any byte is read if its length is declared, otherwise at
 /// the first excess byte. An encoding other than gzip gets 415, corrupt gzip gets 400, and a body
-/// that takes more than 30 s gets 408. A body that does not fit in the [RequestBodyBudget] gets 503.
+/// that takes more than 30 s gets 408. A body for which the node has no memory gets 503.
 /// No memory is allocated based on a declared length.
 public final class RequestBodyReader {
 
     /// The time within which the whole body must arrive.
     private static final long BODY_TIMEOUT_MS = 30_000;
 
+    /// Small bodies have half as much memory again, so that large ones cannot crowd them out.
+    private static final int SMALL_BODY_BYTES = 8 << 10;
+
+    /// The pool for the bodies of a connection, which [WebServer] sets.
+    static final AttributeKey<MemoryPool> MEMORY =
+            AttributeKey.valueOf(RequestBodyReader.class, "memory");
+
     private RequestBodyReader() {}
 
     /// Passes the body to `onBody` on the request's event loop, or sends an error response.
     public static void read(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
-        read(request, maxBytes, RequestBodyBudget.SHARED, onBody);
+        Channel channel = ((ConnectionBase) request.connection()).channel();
+        read(request, maxBytes, channel.attr(MEMORY).get(), onBody);
     }
 
     static void read(
-            HttpServerRequest request,
-            int maxBytes,
-            RequestBodyBudget budget,
-            Handler<byte[]> onBody) {
+            HttpServerRequest request, int maxBytes, MemoryPool budget, Handler<byte[]> onBody) {
         long declared = declaredLength(request);
         if (declared > maxBytes) {
             rejectTooLarge(request, maxBytes);
@@ -72,7 +81,7 @@ public final class RequestBodyReader {
         private final HttpServerRequest request;
         private final int maxBytes;
         private final Handler<byte[]> onBody;
-        private final RequestBodyBudget budget;
+        private final MemoryPool budget;
         private Buffer collected = Buffer.buffer();
         private boolean done;
         private final Vertx vertx = Vertx.currentContext().owner();
@@ -81,7 +90,7 @@ public final class RequestBodyReader {
         Collector(
                 HttpServerRequest request,
                 int maxBytes,
-                RequestBodyBudget budget,
+                MemoryPool budget,
                 Handler<byte[]> onBody) {
             this.request = request;
             this.maxBytes = maxBytes;
@@ -123,13 +132,22 @@ public final class RequestBodyReader {
             if (collected.length() + (long) chunk.length() > maxBytes) {
                 discard();
                 rejectTooLarge(request, maxBytes);
-            } else if (!budget.tryReserve(collected.length(), chunk.length())) {
+            } else if (!tryReserve(chunk.length())) {
                 discard();
                 HttpResponses.reject(
                         request, 503, "Too many request bodies are being received. Retry later.");
             } else {
                 collected.appendBuffer(chunk);
             }
+        }
+
+        /// The body's own bytes do not count, so a single body may be larger than the limit.
+        private boolean tryReserve(int bytes) {
+            long limit = budget.limitBytes();
+            int ownBytes = collected.length();
+            return budget.tryAdd(
+                    bytes,
+                    ownBytes + (ownBytes + bytes <= SMALL_BODY_BYTES ? limit + limit / 2 : limit));
         }
 
         private void onEnd() {

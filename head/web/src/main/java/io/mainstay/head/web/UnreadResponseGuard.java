@@ -1,5 +1,6 @@
 package io.mainstay.head.web;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.UnreadOutputAccount;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -19,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 /// the pipeline, because TLS would delay a close. Confined to the connection's event loop.
 final class UnreadResponseGuard extends ChannelDuplexHandler implements UnreadOutputAccount.Output {
     private final ChannelPipeline pipeline;
-    private final UnreadOutputAccount account =
-            new UnreadOutputAccount(UnreadOutputAccount.Budget.SHARED, this);
+    private final UnreadOutputAccount account;
 
-    UnreadResponseGuard(ChannelPipeline pipeline) {
+    UnreadResponseGuard(ChannelPipeline pipeline, MemoryPool memory) {
+        this.account = new UnreadOutputAccount(memory, this);
         this.pipeline = pipeline;
     }
 

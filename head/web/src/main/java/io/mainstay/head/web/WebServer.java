@@ -1,5 +1,8 @@
 package io.mainstay.head.web;
 
+import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.base.PendingTlsHandshake;
@@ -61,10 +64,8 @@ public final class WebServer implements AutoCloseable {
     /// Max characters of untrusted text in one log line.
     private static final int MAX_LOGGED_CHARS = 200;
 
-    private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
     private static final ConnectionLimiter CONNECTIONS =
-            new ConnectionLimiter(
-                    "HTTP", Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION);
+            new ConnectionLimiter("HTTP", HeapLimit.HTTP_CONNECTIONS.value());
 
     private final Vertx vertx;
     private final String deployment;
@@ -299,7 +300,10 @@ public final class WebServer implements AutoCloseable {
         private void onConnected(HttpConnection connection) {
             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
             ChannelPipeline pipeline = context.pipeline();
-            PipelinedRequestGuard requests = new PipelinedRequestGuard();
+            MemoryTree memory = config.traffic().memory();
+            context.channel().attr(RequestBodyReader.MEMORY).set(memory.pool(PoolKind.HTTP_BODIES));
+            PipelinedRequestGuard requests =
+                    new PipelinedRequestGuard(memory.pool(PoolKind.HTTP_PIPELINED));
             LimitedConnection limited = new LimitedConnection(context, requests);
             if (!CONNECTIONS.admit(limited, boundPort.get(), tls != null)) {
                 limited.close();
@@ -314,14 +318,15 @@ public final class WebServer implements AutoCloseable {
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
             HttpTrafficMeter.install(context, config.traffic());
             RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
-            new IncompleteHeaderGuard().install(pipeline);
+            new IncompleteHeaderGuard(memory.pool(PoolKind.HTTP_HEADERS)).install(pipeline);
             if (tls != null) {
                 connection.exceptionHandler(
                         error -> LOG.debug("A connection to a TLS port failed", error));
                 pipeline.addFirst(
                         config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
-            pipeline.addFirst(new UnreadResponseGuard(pipeline));
+            pipeline.addFirst(
+                    new UnreadResponseGuard(pipeline, memory.pool(PoolKind.UNREAD_OUTPUT)));
         }
 
         private ChannelHandler optionalTlsHandler(SslContext keys) {
@@ -349,17 +354,5 @@ public final class WebServer implements AutoCloseable {
 
     public static void registerLimits(ListenerLimitMetrics metrics) {
         metrics.connections("http", CONNECTIONS);
-        metrics.memory(
-                "http-bodies",
-                RequestBodyBudget.SHARED::totalBytes,
-                RequestBodyBudget.SHARED.maxBytes());
-        metrics.memory(
-                "http-headers",
-                IncompleteHeaderGuard.TOTAL_BYTES::get,
-                IncompleteHeaderGuard.MAX_TOTAL_BYTES);
-        metrics.memory(
-                "http-pipelined",
-                PipelinedRequestGuard.TOTAL_BYTES::get,
-                PipelinedRequestGuard.MAX_TOTAL_BYTES);
     }
 }

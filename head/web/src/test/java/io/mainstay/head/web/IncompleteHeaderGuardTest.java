@@ -2,6 +2,7 @@ package io.mainstay.head.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -9,18 +10,17 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicLong;
 
 class IncompleteHeaderGuardTest {
 
     private static final String MANY_HEADERS = "POST / HTTP/1.1\r\n" + "a:b\r\n".repeat(500);
 
-    private final AtomicLong totalBytes = new AtomicLong();
+    private final MemoryPool memory = MemoryPool.withLimit(100_000);
 
     private EmbeddedChannel connect(String... reads) {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.pipeline().addLast(RequestHeaderTimeout.DECODER, new HttpRequestDecoder());
-        new IncompleteHeaderGuard(totalBytes, 100_000).install(channel.pipeline());
+        new IncompleteHeaderGuard(memory).install(channel.pipeline());
         for (String read : reads) {
             channel.writeInbound(Unpooled.copiedBuffer(read, StandardCharsets.US_ASCII));
         }
@@ -32,11 +32,11 @@ class IncompleteHeaderGuardTest {
     void onlyConnectionsWithLargeHeadersAreClosedOnceTheBudgetIsUsedUp() {
         assertThat(connect(MANY_HEADERS).isOpen()).isTrue();
         assertThat(connect(MANY_HEADERS + "Content-Length: 1\r\n\r\n").isOpen()).isTrue();
-        long bytes = totalBytes.get();
+        long bytes = memory.usedBytes();
 
         assertThat(connect(MANY_HEADERS).isOpen()).isFalse();
         assertThat(connect("\r\n\r\n" + MANY_HEADERS).isOpen()).isFalse();
-        assertThat(totalBytes).hasValue(bytes);
+        assertThat(memory.usedBytes()).isEqualTo(bytes);
 
         String slowBody = "POST / HTTP/1.1\r\nContent-Length: 90000\r\n\r\n" + "\n".repeat(50_000);
         assertThat(connect(slowBody, "\n").isOpen()).isTrue();
@@ -46,7 +46,7 @@ class IncompleteHeaderGuardTest {
     void aCompleteRequestReleasesTheBudget() {
         assertThat(connect(MANY_HEADERS, "Content-Length: 1\r\n\r\n", "x").isOpen()).isTrue();
 
-        assertThat(totalBytes).hasValue(0);
+        assertThat(memory.usedBytes()).isEqualTo(0);
     }
 
     @Test
@@ -62,7 +62,7 @@ class IncompleteHeaderGuardTest {
     void theBufferOfAnIncompleteLineCounts() {
         connect("POST / HTTP/1.1\r\nContent-Length: 50000\r\n\r\n" + "x".repeat(50_000) + "G");
 
-        assertThat(totalBytes).hasValueGreaterThan(50_000);
+        assertThat(memory.usedBytes()).isGreaterThan(50_000);
     }
 
     @Test
@@ -71,7 +71,7 @@ class IncompleteHeaderGuardTest {
             connect("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(50));
         }
 
-        assertThat(totalBytes).hasValueBetween(200_000, 210_000);
+        assertThat(memory.usedBytes()).isBetween(200_000L, 210_000L);
         assertThat(connect("GET /livez HTTP/1.1\r\n\r\n").isOpen()).isTrue();
     }
 }

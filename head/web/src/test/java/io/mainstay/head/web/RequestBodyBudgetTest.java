@@ -3,6 +3,7 @@ package io.mainstay.head.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 
 class RequestBodyBudgetTest {
 
-    private final RequestBodyBudget budget = new RequestBodyBudget(40_000);
+    private final MemoryPool budget = MemoryPool.withLimit(40_000);
 
     @Test
     void largeBodiesAreRejectedWhileOthersHoldTheBudget() throws Exception {
@@ -28,17 +29,17 @@ class RequestBodyBudgetTest {
                                 RequestBodyReader.read(
                                         request, 1 << 20, budget, _ -> request.response().end()))) {
             try (Socket stalled = post(server, 60_000, 50_000)) {
-                await().until(() -> budget.totalBytes() == 50_000);
+                await().until(() -> budget.usedBytes() == 50_000);
 
                 assertThat(status(server, 20_000)).isEqualTo("HTTP/1.1 503");
                 assertThat(status(server, 1_000)).isEqualTo("HTTP/1.1 200");
-                assertThat(budget.totalBytes()).isEqualTo(50_000);
+                assertThat(budget.usedBytes()).isEqualTo(50_000);
                 stalled.shutdownOutput();
             }
-            await().until(() -> budget.totalBytes() == 0);
+            await().until(() -> budget.usedBytes() == 0);
 
             assertThat(status(server, 500_000)).isEqualTo("HTTP/1.1 200");
-            assertThat(budget.totalBytes()).isZero();
+            assertThat(budget.usedBytes()).isZero();
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();
         }

@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.UnreadOutputAccount;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -216,14 +217,15 @@ class WebServerTest {
 
     @Test
     void anUnreadResponseIsCountedAndDelaysPipelinedRequests() throws Exception {
-        var unread = UnreadOutputAccount.Budget.SHARED.usedBytes();
+        WebServerConfig config = WebServerConfig.plain("test", "127.0.0.1", 0);
+        MemoryPool unread = config.traffic().memory().pool(PoolKind.UNREAD_OUTPUT);
         Buffer large = Buffer.buffer(new byte[16 << 20]);
         AtomicInteger handled = new AtomicInteger();
         try (WebServer server =
                         WebServer.start(
                                 vertx,
                                 1,
-                                WebServerConfig.plain("test", "127.0.0.1", 0),
+                                config,
                                 request ->
                                         RequestBodyReader.read(
                                                 request,
@@ -243,7 +245,7 @@ class WebServerTest {
                             "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx"
                                     .repeat(4)
                                     .getBytes(StandardCharsets.US_ASCII));
-            await().atMost(Duration.ofMinutes(1)).until(() -> unread.get() >= large.length());
+            await().atMost(Duration.ofMinutes(1)).until(() -> unread.usedBytes() >= large.length());
             assertThat(send(server, HttpRequest.newBuilder()).statusCode()).isEqualTo(200);
             assertThat(handled).hasValue(1);
 
@@ -251,7 +253,7 @@ class WebServerTest {
                 assertThat(readResponse(socket)).startsWith("HTTP/1.1 200 ");
                 socket.getInputStream().skipNBytes(large.length());
             }
-            await().atMost(Duration.ofMinutes(1)).until(() -> unread.get() == 0);
+            await().atMost(Duration.ofMinutes(1)).until(() -> unread.usedBytes() == 0);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -23,7 +25,8 @@ import java.util.function.IntFunction;
 public class GroupWiring {
 
     private final PeerLink link;
-    private final LargeCommands largeCommands = LargeCommands.withDefaults();
+    private final MemoryTree memory;
+    private final LargeCommands largeCommands;
     private final RaftLatencies latencies = new RaftLatencies();
 
     /// See [io.mainstay.kernel.group.RaftGroups#setTimeoutFactor].
@@ -33,7 +36,13 @@ public class GroupWiring {
     public volatile IntFunction<List<Integer>> replicaHints = _ -> List.of();
 
     public GroupWiring(PeerLink link) {
+        this(link, MemoryTree.ofJvm(0));
+    }
+
+    public GroupWiring(PeerLink link, MemoryTree memory) {
         this.link = link;
+        this.memory = memory;
+        this.largeCommands = LargeCommands.in(memory);
     }
 
     public RaftLatencies latencies() {
@@ -72,7 +81,7 @@ public class GroupWiring {
 
     public PayloadCache newPayloadCache() {
         return new PayloadCache(
-                PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+                memory.pool(PoolKind.PAYLOAD_CACHE), PayloadCache.DEFAULT_EXTENTS_PER_RUN);
     }
 
     public SegmentPolicy segmentPolicy(RaftGroupsConfig config) {

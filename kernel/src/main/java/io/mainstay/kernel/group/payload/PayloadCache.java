@@ -1,15 +1,12 @@
 package io.mainstay.kernel.group.payload;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import java.util.ArrayDeque;
 
 /// Caches the most recently applied batches of all raft groups of a node, so that messages that are
 /// consumed promptly are never read from disk. FIFO eviction. Thread-safe.
 public final class PayloadCache {
-
-    /// Default heap budget. A larger share of a small heap would keep the memory alarm raised:
-    /// while publishers are blocked, nothing pushes cached batches out.
-    public static final long DEFAULT_MAX_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
     /// Heap overhead of a cached batch, including its entries in the maps of [JournalPayloadStore].
     private static final int OVERHEAD_BYTES = 256;
@@ -20,7 +17,7 @@ public final class PayloadCache {
     /// Min number of evicted extents that justifies a scan of the whole queue.
     private static final int PURGE_THRESHOLD = 256;
 
-    private final long maxBytes;
+    private final MemoryPool memory;
     private final int extentsPerRun;
     private final ArrayDeque<PayloadExtent> extents = new ArrayDeque<>();
     private long bytes;
@@ -28,9 +25,10 @@ public final class PayloadCache {
     /// Number of evicted extents that are still queued behind cached ones.
     private int evicted;
 
-    public PayloadCache(long maxBytes, int extentsPerRun) {
-        this.maxBytes = maxBytes;
+    public PayloadCache(MemoryPool memory, int extentsPerRun) {
+        this.memory = memory;
         this.extentsPerRun = extentsPerRun;
+        memory.shrinkWith(this::trim);
     }
 
     /// See [PackedExtents].
@@ -40,16 +38,20 @@ public final class PayloadCache {
 
     synchronized void add(PayloadExtent extent) {
         extents.add(extent);
-        bytes += extent.dataBytes() + OVERHEAD_BYTES;
-        while (extents.size() > 1 && bytes > maxBytes) {
+        count(extent.dataBytes() + OVERHEAD_BYTES);
+        trim();
+    }
+
+    private synchronized void trim() {
+        while (extents.size() > 1 && bytes > memory.limitBytes()) {
             evict(extents.getFirst());
             extents.remove();
             evicted--;
-            bytes -= OVERHEAD_BYTES;
+            count(-OVERHEAD_BYTES);
         }
         if (evicted >= PURGE_THRESHOLD && evicted > extents.size() / 2) {
             extents.removeIf(PayloadExtent::isEvicted);
-            bytes -= (long) evicted * OVERHEAD_BYTES;
+            count((long) -evicted * OVERHEAD_BYTES);
             evicted = 0;
         }
     }
@@ -58,9 +60,14 @@ public final class PayloadCache {
     /// instead of being copied until newer batches push it out.
     synchronized void evict(PayloadExtent extent) {
         if (!extent.isEvicted()) {
-            bytes -= extent.dataBytes();
+            count(-extent.dataBytes());
             extent.evict();
             evicted++;
         }
+    }
+
+    private void count(long change) {
+        memory.resize(bytes, bytes + change);
+        bytes += change;
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.RaftGroups;
@@ -95,7 +96,7 @@ class UpstreamDefectsTest {
                         true,
                         platform,
                         journal,
-                        new PayloadCache(0, 1),
+                        new PayloadCache(MemoryPool.withLimit(0), 1),
                         new SegmentStores(platform.disk(), _ -> {}),
                         wiring);
         parts.bootstrapIfNew(new InitialVoters(List.of(ALL.all().getFirst())));

@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.group.segment.SegmentStores;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.sim.SimDisk;
@@ -24,7 +25,7 @@ class JournalPayloadStoreTest {
                     1,
                     null,
                     new PayloadCache(
-                            PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN),
+                            MemoryPool.withLimit(64 << 20), PayloadCache.DEFAULT_EXTENTS_PER_RUN),
                     new SegmentStores(new SimDisk(0), _ -> {}).open(1));
 
     JournalPayloadStoreTest() throws IOException {}

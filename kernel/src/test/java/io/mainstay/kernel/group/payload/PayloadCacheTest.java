@@ -2,6 +2,8 @@ package io.mainstay.kernel.group.payload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -13,7 +15,8 @@ class PayloadCacheTest {
     private static final int BYTES = 1_000;
     private static final int WITH_OVERHEAD = 1_256;
 
-    private final PayloadCache cache = new PayloadCache(10 * WITH_OVERHEAD, 4);
+    private final PayloadCache cache =
+            new PayloadCache(MemoryPool.withLimit(10 * WITH_OVERHEAD), 4);
     private final List<PayloadExtent> all = new ArrayList<>();
 
     private void add(int count) {

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.session;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.OutgoingMessage;
@@ -44,10 +45,18 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     private final PublisherThrottle throttle;
     private boolean hasConsumed;
+    private final MemoryPool memory;
     private long inFlightBytes;
     private boolean closed;
 
+    /// Creates a session of the broker itself, whose messages are counted where they come from.
     public RoutingQueueSession(QueueGroupAccess groups, Executor executor) {
+        this(groups, executor, MemoryPool.withLimit(Long.MAX_VALUE));
+    }
+
+    /// @param memory counts the publishes in flight
+    public RoutingQueueSession(QueueGroupAccess groups, Executor executor, MemoryPool memory) {
+        this.memory = memory;
         this.groups = groups;
         this.executor = executor;
         this.throttle = new PublisherThrottle(groups.throttledQueues());
@@ -119,13 +128,20 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                         this,
                         listener,
                         sequence);
-        inFlightBytes += bytes + OVERHEAD_BYTES;
+        countInFlight(bytes + OVERHEAD_BYTES);
+    }
+
+    private void countInFlight(long change) {
+        if (!closed) {
+            memory.resize(inFlightBytes, inFlightBytes + change);
+        }
+        inFlightBytes += change;
     }
 
     @Override
     public void onPublishCompleted(
             PublishListener listener, long sequence, int bytes, PublishOutcome outcome) {
-        inFlightBytes -= bytes + OVERHEAD_BYTES;
+        countInFlight(-(bytes + OVERHEAD_BYTES));
         if (!closed) {
             listener.onPublishOutcome(sequence, outcome);
         }
@@ -258,6 +274,8 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     @Override
     public void close(Runnable done) {
+        // The outcomes of a closed session may never arrive.
+        memory.resize(closed ? 0 : inFlightBytes, 0);
         closed = true;
         flush();
         CompletionCountdown countdown = new CompletionCountdown(() -> execute(done));

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.mainstay.common.memory.MemoryPool;
 
 /// Accounts for the heap that all queues of a node use: index blocks, and messages read ahead from
 /// disk. Updated per block and per message read, never per published message. Thread-safe.
@@ -10,10 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class QueueMemory {
 
     /// A budget without a limit.
-    static final QueueMemory UNBOUNDED = new QueueMemory(Long.MAX_VALUE / 4);
+    static final QueueMemory UNBOUNDED = new QueueMemory(MemoryPool.withLimit(Long.MAX_VALUE / 4));
 
-    private final long budgetBytes;
-    private final AtomicLong used = new AtomicLong();
+    private final MemoryPool pool;
 
     /// The heap usage relative to the budget.
     public enum Pressure {
@@ -25,17 +24,18 @@ public final class QueueMemory {
         CRITICAL
     }
 
-    /// @param budgetBytes the heap that queues may use before they keep less
-    public QueueMemory(long budgetBytes) {
-        this.budgetBytes = budgetBytes;
+    /// @param pool its limit is the heap that queues may use before they keep less
+    public QueueMemory(MemoryPool pool) {
+        this.pool = pool;
     }
 
     public void add(long bytes) {
-        used.addAndGet(bytes);
+        pool.add(bytes);
     }
 
     public Pressure pressure() {
-        long current = used.get();
+        long current = pool.usedBytes();
+        long budgetBytes = pool.limitBytes();
         if (current <= budgetBytes) {
             return Pressure.NORMAL;
         }
@@ -44,6 +44,6 @@ public final class QueueMemory {
 
     /// Returns the bytes currently in use.
     public long used() {
-        return used.get();
+        return pool.usedBytes();
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
@@ -23,7 +24,7 @@ class QueueMemoryPressureTest {
     private static final long BUDGET_BYTES = 64 << 10;
 
     private final CountingBlockStore blocks = new CountingBlockStore();
-    private final QueueMemory memory = new QueueMemory(BUDGET_BYTES);
+    private final QueueMemory memory = new QueueMemory(MemoryPool.withLimit(BUDGET_BYTES));
     private QueueMachine limited = new QueueMachine(blocks, memory);
     private final QueueMachine unlimited = new QueueMachine();
     private long address;
@@ -170,7 +171,7 @@ class QueueMemoryPressureTest {
 
     @Test
     void idleBacklogIsSpilledToo() {
-        QueueMemory much = new QueueMemory(100 * BUDGET_BYTES);
+        QueueMemory much = new QueueMemory(MemoryPool.withLimit(100 * BUDGET_BYTES));
         limited = new QueueMachine(blocks, much);
         for (int queue = 0; queue < 100; queue++) {
             apply(new QueueCommand.Open(queue, -1, -1));

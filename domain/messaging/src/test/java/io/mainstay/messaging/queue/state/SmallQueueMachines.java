@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.timer.Timers;
 
@@ -10,7 +11,8 @@ public final class SmallQueueMachines {
     private SmallQueueMachines() {}
 
     public static QueueMachine machine(BlockStore store) {
-        return new QueueMachine(store, new QueueMemory(4 << 10), new Timers.Sizing(8, 4));
+        return new QueueMachine(
+                store, new QueueMemory(MemoryPool.withLimit(4 << 10)), new Timers.Sizing(8, 4));
     }
 
     /// Clears the reservations, which record how far deliveries may have progressed.

@@ -7,9 +7,15 @@ import java.util.Map;
 /// @param neededBytes the memory in use, excluding garbage
 /// @param state all stores together
 /// @param stores each store, by name
+/// @param buffers all pools on the heap together
+/// @param direct all pools outside the heap together
+/// @param pools each pool that holds memory, by name
 public record MemoryJson(
         long neededBytes,
         long heapUsedBytes,
         long heapMaxBytes,
         MemoryUseJson state,
-        Map<String, MemoryUseJson> stores) {}
+        Map<String, MemoryUseJson> stores,
+        MemoryUseJson buffers,
+        MemoryUseJson direct,
+        Map<String, MemoryUseJson> pools) {}

@@ -2,6 +2,7 @@ package io.mainstay.head.base.traffic;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.memory.MemoryTree;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,17 @@ public final class ProtocolTraffic {
 
     /// Returns counters for a server outside a node, which are never read.
     public static ProtocolTraffic untracked(String name) {
-        return new ProtocolTraffic(new TrafficMonitor(() -> 0, () -> 0, _ -> {}, 0), name);
+        return new ProtocolTraffic(
+                new TrafficMonitor(() -> 0, () -> 0, _ -> {}, 0, MemoryTree.ofJvm(0)), name);
     }
 
     public String name() {
         return name;
+    }
+
+    /// Returns the memory to which a server charges the buffers of its clients.
+    public MemoryTree memory() {
+        return monitor.memory;
     }
 
     /// Lists a new connection until [ClientTraffic#onClosed].

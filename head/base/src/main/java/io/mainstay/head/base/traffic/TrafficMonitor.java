@@ -2,6 +2,8 @@ package io.mainstay.head.base.traffic;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,8 @@ public final class TrafficMonitor {
     /// An item has at most 3 KiB, so a page fits into a response to another node.
     static final int PAGE_ITEMS = 300;
 
-    private static final int MAX_FLOWS =
-            (int) Math.min(20_000, Runtime.getRuntime().maxMemory() / (16 << 10));
-
     final FlowTable flows;
+    final MemoryTree memory;
 
     private final LongSupplier nanoTime;
     private final LongSupplier wallMs;
@@ -49,19 +49,22 @@ public final class TrafficMonitor {
     private long olderNanos;
     private long newerNanos;
 
-    public TrafficMonitor(Clock clock, MetricRegistry meters) {
+    public TrafficMonitor(Clock clock, MemoryTree memory, MetricRegistry meters) {
         this(
                 clock::nanoTime,
                 clock::wallMs,
                 protocol -> protocol.registerMetrics(meters),
-                MAX_FLOWS);
+                HeapLimit.TRAFFIC_FLOWS.intValue(),
+                memory);
     }
 
     TrafficMonitor(
             LongSupplier nanoTime,
             LongSupplier wallMs,
             Consumer<ProtocolTraffic> onNewProtocol,
-            int maxFlows) {
+            int maxFlows,
+            MemoryTree memory) {
+        this.memory = memory;
         this.nanoTime = nanoTime;
         this.wallMs = wallMs;
         this.onNewProtocol = onNewProtocol;

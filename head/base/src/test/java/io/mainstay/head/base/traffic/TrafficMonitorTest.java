@@ -3,6 +3,7 @@ package io.mainstay.head.base.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.memory.MemoryTree;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class TrafficMonitorTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final TrafficMonitor monitor =
-            new TrafficMonitor(nanos::get, () -> 0, _ -> {}, MAX_FLOWS);
+            new TrafficMonitor(nanos::get, () -> 0, _ -> {}, MAX_FLOWS, MemoryTree.ofJvm(0));
     private final ClientTraffic client = monitor.protocol("kafka").open(null, null);
 
     @BeforeEach

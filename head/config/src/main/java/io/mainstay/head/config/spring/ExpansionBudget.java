@@ -1,5 +1,6 @@
 package io.mainstay.head.config.spring;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.configuration.properties.PropertyLimits;
 import io.mainstay.head.config.ConfigRequestException;
 
@@ -7,7 +8,7 @@ import io.mainstay.head.config.ConfigRequestException;
 /// all turn a small document into a huge response.
 final class ExpansionBudget {
     private static final int CHARS_PER_VALUE = 64;
-    private static final long MAX_CHARS = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+    private static final long MAX_CHARS = HeapLimit.DOCUMENT_EXPANSION.value();
     private static final String ADVICE = "; if the heap is small, a larger heap raises this limit";
 
     static final PropertyLimits PER_DOCUMENT =

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.coordination;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -42,7 +43,7 @@ final class ZnodeCalls {
     /// The heap that a recursive delete needs per znode, in addition to two copies of its path.
     private static final int DELETION_BYTES = 200;
 
-    private static final long MAX_DELETION_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final long MAX_DELETION_BYTES = HeapLimit.ZNODE_DELETION.value();
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(

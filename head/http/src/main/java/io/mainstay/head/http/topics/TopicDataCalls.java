@@ -2,6 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -39,12 +40,8 @@ record TopicDataCalls(Clock clock, Semaphore scanPermits) {
     private static final int MAX_SCAN_BODY_BYTES = 1 << 20;
     private static final int MAX_PRODUCE_BODY_BYTES = 8 << 20;
 
-    /// A page of large records takes about 24 MiB of heap until it is written.
-    private static final int MAX_SCANS =
-            (int) Math.max(2, Runtime.getRuntime().maxMemory() / (32 << 20));
-
     TopicDataCalls(Clock clock) {
-        this(clock, new Semaphore(MAX_SCANS));
+        this(clock, new Semaphore(HeapLimit.TOPIC_SCANS.intValue()));
     }
 
     private interface TopicHandler {
@@ -135,7 +132,8 @@ record TopicDataCalls(Clock clock, Semaphore scanPermits) {
             request.respondError(
                     503,
                     "UNAVAILABLE",
-                    "too many concurrent topic scans: this node's heap allows " + MAX_SCANS,
+                    "too many concurrent topic scans: this node's heap allows "
+                            + HeapLimit.TOPIC_SCANS.intValue(),
                     "a retry of the same request");
             return;
         }

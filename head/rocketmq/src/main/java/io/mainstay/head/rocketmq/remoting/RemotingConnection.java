@@ -52,7 +52,7 @@ public final class RemotingConnection {
     private final RemotingLogin login;
     private final ConnectionReads reads;
     private final ClientRequests client;
-    private final RequestBudget.Account budget;
+    private final RequestBudget budget;
     private final Set<Future<?>> polls = ConcurrentHashMap.newKeySet();
 
     /// The latest incomplete result of [#inOrder], by key.
@@ -75,7 +75,7 @@ public final class RemotingConnection {
         login = new RemotingLogin(services, channel);
         reads = new ConnectionReads(channel);
         client = new ClientRequests(this, channel);
-        budget = services.budget().open(() -> reads.execute(this::readFrames));
+        budget = new RequestBudget(services.memory(), () -> reads.execute(this::readFrames));
     }
 
     /// Returns the address inside the ids of messages. Any thread.

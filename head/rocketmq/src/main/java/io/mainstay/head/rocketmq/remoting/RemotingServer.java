@@ -44,7 +44,7 @@ public final class RemotingServer implements Head {
                         routeTable,
                         context.authenticator(ClientProtocol.ROCKETMQ),
                         context.services().get(AccessKeys.class),
-                        new RequestBudget(),
+                        context.platform().memory(),
                         new Semaphore(RemotingLogin.MAX_LARGE_REQUESTS));
         Supplier<RemotingSocket> sockets = () -> new RemotingSocket(services);
         server =

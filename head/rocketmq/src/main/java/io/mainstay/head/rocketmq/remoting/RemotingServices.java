@@ -1,6 +1,7 @@
 package io.mainstay.head.rocketmq.remoting;
 
 import io.mainstay.access.api.AccessKeys;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.rocketmq.broker.Broker;
 
@@ -15,5 +16,5 @@ record RemotingServices(
         RouteTable routeTable,
         Authenticator authenticator,
         AccessKeys keys,
-        RequestBudget budget,
+        MemoryTree memory,
         Semaphore largeRequests) {}

@@ -1,40 +1,37 @@
-package io.mainstay.head.kafka;
+package io.mainstay.common.memory;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Bounds the total bytes of requests held by all connections. Reservations are granted in FIFO
-/// order. Thread-safe.
-final class RequestMemory {
+/// Grants the memory of a [MemoryPool] in FIFO order. A request above the limit is granted alone.
+/// The pool must have no other user. Thread-safe.
+public final class ReservationQueue {
 
     /// Memory for one request, either granted or pending.
-    static final class Reservation {
+    public static final class Reservation {
         private final int bytes;
         private final Runnable onGranted;
         private boolean granted;
 
         /// @param onGranted runs once, on any thread
-        Reservation(int bytes, Runnable onGranted) {
+        public Reservation(int bytes, Runnable onGranted) {
             this.bytes = bytes;
             this.onGranted = onGranted;
         }
     }
 
-    private final long maxBytes;
+    private final MemoryPool pool;
 
-    /// Guarded by `this`, as is `reservedBytes`.
+    /// Guarded by `this`.
     private final ArrayDeque<Reservation> waiting = new ArrayDeque<>();
 
-    private long reservedBytes;
-
-    /// @param maxBytes the limit; a single larger request is admitted alone
-    RequestMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
+    public ReservationQueue(MemoryPool pool) {
+        this.pool = pool;
     }
 
     /// @return true if the memory is granted at once, in which case the callback does not run
-    synchronized boolean reserve(Reservation reservation) {
+    public synchronized boolean reserve(Reservation reservation) {
         if (waiting.isEmpty() && tryGrant(reservation)) {
             return true;
         }
@@ -43,12 +40,12 @@ final class RequestMemory {
     }
 
     /// Releases a granted reservation, or cancels a pending one.
-    void release(Reservation reservation) {
+    public void release(Reservation reservation) {
         List<Reservation> granted = new ArrayList<>();
         synchronized (this) {
             if (reservation.granted) {
                 reservation.granted = false;
-                reservedBytes -= reservation.bytes;
+                pool.release(reservation.bytes);
             } else {
                 waiting.remove(reservation);
             }
@@ -60,11 +57,7 @@ final class RequestMemory {
     }
 
     private boolean tryGrant(Reservation reservation) {
-        if (reservedBytes > 0 && reservedBytes + reservation.bytes > maxBytes) {
-            return false;
-        }
-        reservedBytes += reservation.bytes;
-        reservation.granted = true;
-        return true;
+        reservation.granted = pool.tryAdd(reservation.bytes, 0);
+        return reservation.granted;
     }
 }

@@ -1,0 +1,51 @@
+package io.mainstay.common.memory;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+
+/// The memory limits of a JVM. No other class reads them: use a [MemoryPool] or a [HeapLimit].
+///
+/// @param tenuredBytes the part of the heap that can hold long-lived objects. The Serial collector
+///     keeps a third for new ones
+/// @param directBytes the limit for buffers outside the heap
+public record JvmMemory(long heapBytes, long tenuredBytes, long directBytes) {
+
+    /// Loaded on first use, because the management beans delay the start of a command.
+    private static final class Current {
+        static final JvmMemory LIMITS =
+                new JvmMemory(maxHeapBytes(), maxTenuredBytes(), maxDirectBytes());
+    }
+
+    public static JvmMemory current() {
+        return Current.LIMITS;
+    }
+
+    /// Returns the limits of a JVM with G1 and the default for direct memory.
+    public static JvmMemory ofHeap(long bytes) {
+        return new JvmMemory(bytes, bytes, bytes);
+    }
+
+    static long maxHeapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    private static long maxTenuredBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getUsage().getMax())
+                .filter(bytes -> bytes > 0)
+                .max()
+                .orElseGet(JvmMemory::maxHeapBytes);
+    }
+
+    private static long maxDirectBytes() {
+        long configured =
+                Long.parseLong(
+                        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                                .getVMOption("MaxDirectMemorySize")
+                                .getValue());
+        return configured > 0 ? configured : maxHeapBytes();
+    }
+}

@@ -1,0 +1,128 @@
+package io.mainstay.common.memory;
+
+import io.mainstay.common.memory.PoolKind.Branch;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+
+/// Sets the limits of a node's [MemoryPool]s, by dynamic thresholds: a pool may take a part of what
+/// the others leave free. So the largest pool is limited first, and never takes everything.
+/// Thread-safe.
+///
+/// The limits follow whenever a pool has changed by 1/512 of its memory. That runs no callbacks, so
+/// a pool may be used under any lock.
+public final class PoolBalancer {
+
+    /// The share of the tenured heap for stored state and pools together. It is below the default
+    /// watermark of the memory alarm.
+    public static final int HEAP_PERCENT = 75;
+
+    /// The heap of an idle node.
+    public static final long IDLE_HEAP_BYTES = 24 << 20;
+
+    /// The pools have this fraction of the heap, however large the stored state is.
+    public static final int MIN_HEAP_DIVISOR = 16;
+
+    /// The allocator takes about a quarter more than the pools count, and has its own reserve.
+    public static final int DIRECT_PERCENT = 65;
+
+    /// Each pool has this fraction of its memory, however large the others are.
+    public static final int GUARANTEED_DIVISOR = 256;
+
+    /// The share of the free memory that one pool may take.
+    public static final int BUFFER_PERCENT = 80;
+
+    public static final int CACHE_PERCENT = 50;
+
+    private static final int REPORT_DIVISOR = 512;
+
+    private final JvmMemory jvm;
+    private final Map<PoolKind, MemoryPool> pools = new EnumMap<>(PoolKind.class);
+    private volatile long stateBytes;
+
+    PoolBalancer(JvmMemory jvm) {
+        this.jvm = jvm;
+        for (PoolKind kind : PoolKind.values()) {
+            pools.put(kind, new MemoryPool(memoryOf(kind) / REPORT_DIVISOR, this::rebalance));
+        }
+        rebalance();
+    }
+
+    public Map<PoolKind, MemoryPool> byKind() {
+        return Collections.unmodifiableMap(pools);
+    }
+
+    /// Returns the heap that all pools share beside the present stored state.
+    public long heapLimitBytes() {
+        return Math.max(
+                jvm.heapBytes() / MIN_HEAP_DIVISOR,
+                jvm.tenuredBytes() / 100 * HEAP_PERCENT - IDLE_HEAP_BYTES - stateBytes);
+    }
+
+    public long heapUsedBytes() {
+        return usedBytes(false);
+    }
+
+    public long directLimitBytes() {
+        return jvm.directBytes() / 100 * DIRECT_PERCENT;
+    }
+
+    public long directUsedBytes() {
+        return usedBytes(true);
+    }
+
+    private long usedBytes(boolean direct) {
+        return pools.entrySet().stream()
+                .filter(entry -> isDirect(entry.getKey()) == direct)
+                .mapToLong(entry -> entry.getValue().usedBytes())
+                .sum();
+    }
+
+    void maintain(long storedBytes) {
+        stateBytes = storedBytes;
+        rebalance();
+        pools.values().forEach(MemoryPool::maintain);
+    }
+
+    private synchronized void rebalance() {
+        long[] used = new long[pools.size()];
+        long freeHeap = heapLimitBytes();
+        long freeDirect = directLimitBytes();
+        int index = 0;
+        for (Map.Entry<PoolKind, MemoryPool> entry : pools.entrySet()) {
+            long bytes = entry.getValue().report();
+            used[index++] = bytes;
+            if (isDirect(entry.getKey())) {
+                freeDirect -= bytes;
+            } else {
+                freeHeap -= bytes;
+            }
+        }
+        index = 0;
+        for (Map.Entry<PoolKind, MemoryPool> entry : pools.entrySet()) {
+            long free = isDirect(entry.getKey()) ? freeDirect : freeHeap;
+            entry.getValue().setLimit(limitOf(entry.getKey(), free + used[index++]));
+        }
+    }
+
+    /// @param availableBytes the memory that the other pools leave
+    private long limitOf(PoolKind kind, long availableBytes) {
+        long maxBytes = kind.max().applyTo(memoryOf(kind));
+        long shareBytes =
+                switch (kind.branch()) {
+                    case BUFFERS, DIRECT -> availableBytes / 100 * BUFFER_PERCENT;
+                    case CACHES -> availableBytes / 100 * CACHE_PERCENT;
+                    case RESERVED -> maxBytes;
+                };
+        return Math.min(maxBytes, Math.max(memoryOf(kind) / GUARANTEED_DIVISOR, shareBytes));
+    }
+
+    private long memoryOf(PoolKind kind) {
+        return isDirect(kind) ? jvm.directBytes() : jvm.heapBytes();
+    }
+
+    private static boolean isDirect(PoolKind kind) {
+        return kind.branch() == Branch.DIRECT;
+    }
+}

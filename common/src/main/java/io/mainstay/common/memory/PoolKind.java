@@ -1,0 +1,132 @@
+package io.mainstay.common.memory;
+
+/// The uses of memory that are not stored state. Each has a [MemoryPool] on every node. The
+/// manual's page on memory is generated from this list.
+public enum PoolKind {
+    QUEUE_PUBLISHES(
+            "queue-publishes", Branch.BUFFERS, 8, "Publishes to queues that are not yet stored"),
+    QUEUE_INPUT(
+            "queue-input",
+            Branch.BUFFERS,
+            4,
+            "Incomplete or blocked messages of AMQP 1.0, OpenWire, STOMP and MQTT"),
+    QUEUE_TRANSACTIONS(
+            "queue-transactions",
+            Branch.BUFFERS,
+            4,
+            "Open transactions of AMQP 1.0, OpenWire and STOMP"),
+    QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
+    MQTT_FANOUT(
+            "mqtt-fanout",
+            Branch.BUFFERS,
+            16,
+            "QoS 0 messages that wait for a SUBACK or behind retained messages"),
+    STOMP_BACKLOG("stomp-backlog", Branch.BUFFERS, 8, "Topic messages for slow STOMP clients"),
+    KAFKA_PRODUCE(
+            "kafka-produce",
+            Branch.BUFFERS,
+            HeapLimit.TOPIC_APPENDS.share(),
+            "Produce requests of up to 1 MiB"),
+    /// No larger than [#LARGE_COMMANDS], so that producers wait instead of being rejected.
+    KAFKA_LARGE_REQUESTS(
+            "kafka-large-requests",
+            Branch.BUFFERS,
+            HeapLimit.LARGE_BATCHES.share(),
+            "Kafka requests above 1 MiB"),
+    KAFKA_REQUESTS(
+            "kafka-requests", Branch.BUFFERS, 4, "Other Kafka requests that wait for a response"),
+    KAFKA_FETCHES("kafka-fetches", Branch.BUFFERS, 8, "Records that consumers have not read"),
+    ROCKETMQ_REQUESTS(
+            "rocketmq-requests",
+            Branch.BUFFERS,
+            HeapLimit.TOPIC_APPENDS.share(),
+            "Pending remoting requests"),
+    ROCKETMQ_POLLS("rocketmq-polls", Branch.BUFFERS, 8, "Waiting pulls, about 6 KiB each"),
+    ROCKETMQ_READS("rocketmq-reads", Branch.BUFFERS, 24, "Reads above 128 KiB that are being sent"),
+    ROCKETMQ_CLIENTS("rocketmq-clients", Branch.BUFFERS, 8, "Group members and subscriptions"),
+    ZNODE_WRITES("znode-writes", Branch.BUFFERS, 32, "Large znode writes in flight"),
+    REDIS_COMMANDS(
+            "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
+    REDIS_SUBSCRIPTIONS("redis-subscriptions", Branch.BUFFERS, 16, "Channels and patterns"),
+    REDIS_MESSAGES("redis-messages", Branch.BUFFERS, 8, "Messages on their way to subscribers"),
+    DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
+    EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
+    HTTP_HEADERS("http-headers", Branch.BUFFERS, 16, "Headers of incomplete HTTP requests"),
+    HTTP_BODIES("http-bodies", Branch.BUFFERS, 8, "Bodies of incomplete HTTP requests"),
+    HTTP_PIPELINED("http-pipelined", Branch.BUFFERS, 8, "Pipelined HTTP requests"),
+    GRPC("grpc", Branch.BUFFERS, 8, "gRPC calls of connections that have logged in"),
+    GRPC_ANONYMOUS("grpc-anonymous", Branch.BUFFERS, 16, "All other gRPC calls"),
+
+    PAYLOAD_CACHE(
+            "payload-cache",
+            Branch.CACHES,
+            new Share(8, 0, 64 << 20),
+            "The latest messages and records"),
+    QUEUE_CACHE("queue-cache", Branch.CACHES, 16, "Index blocks and read-ahead of queues"),
+    STREAM_CACHE("stream-cache", Branch.CACHES, 8, "Read-ahead of topics consumed as streams"),
+    EUREKA_INSTANCES("eureka-instances", Branch.CACHES, 4, "Instances in Eureka's formats"),
+    EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
+
+    LARGE_COMMANDS("large-commands", Branch.RESERVED, 8, "Raft commands above 1 MiB in flight"),
+
+    LOGIN_INPUT("login-input", Branch.DIRECT, 16, "Input of TCP clients before their login"),
+    SOCKET_BUFFERS(
+            "socket-buffers",
+            Branch.DIRECT,
+            3,
+            "Incomplete requests and unread responses of TCP clients"),
+    UNREAD_OUTPUT("unread-output", Branch.DIRECT, 3, "Unread HTTP and gRPC responses"),
+    QUEUE_DELIVERIES(
+            "queue-deliveries",
+            Branch.DIRECT,
+            4,
+            "Unsent deliveries above 64 KiB of AMQP 1.0, OpenWire, STOMP and MQTT"),
+    STOMP_COPIES("stomp-copies", Branch.DIRECT, 4, "Unsent topic messages above 64 KiB"),
+    REDIS_BUFFERS("redis-buffers", Branch.DIRECT, 2, "Redis requests and unread replies");
+
+    /// Decides which memory a pool shares, and how soon it yields to others.
+    public enum Branch {
+        /// Requests and responses on the heap.
+        BUFFERS,
+        /// Data on the heap that can be read or built again. It yields first.
+        CACHES,
+        /// Heap for replication. It never yields.
+        RESERVED,
+        /// Socket buffers outside the heap.
+        DIRECT
+    }
+
+    private final String externalName;
+    private final Branch branch;
+    private final Share max;
+    private final String contents;
+
+    PoolKind(String externalName, Branch branch, int divisor, String contents) {
+        this(externalName, branch, Share.of(divisor), contents);
+    }
+
+    PoolKind(String externalName, Branch branch, Share max, String contents) {
+        this.externalName = externalName;
+        this.branch = branch;
+        this.max = max;
+        this.contents = contents;
+    }
+
+    /// Returns the name in metrics and in the admin API.
+    public String externalName() {
+        return externalName;
+    }
+
+    public Branch branch() {
+        return branch;
+    }
+
+    /// Returns the limit while memory is plentiful, as a share of the heap or of direct memory.
+    public Share max() {
+        return max;
+    }
+
+    public String contents() {
+        return contents;
+    }
+}

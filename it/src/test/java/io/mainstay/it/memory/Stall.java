@@ -1,0 +1,110 @@
+package io.mainstay.it.memory;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/// The ways in which clients hold a node's buffers: they send these bytes, and then neither send
+/// nor read. Each kind alone asks for at least half of a 256 MiB heap. The reads are of the values
+/// of [FullStores].
+enum Stall {
+    HTTP_BODIES("eureka", 130),
+    EUREKA_FETCHES("eureka", 50),
+    NACOS_READS("nacos", 50),
+    KAFKA_REQUESTS("kafka", 10),
+    KAFKA_SMALL_REQUESTS("kafka", 200),
+    ROCKETMQ_REQUESTS("rocketmq-broker", 40),
+    REDIS_TRANSACTIONS("redis", 10),
+    REDIS_READS("redis", 10),
+    STOMP_TRANSACTIONS("stomp", 10),
+    STOMP_MESSAGES("stomp", 10),
+    MQTT_MESSAGES("mqtt", 10),
+    ZOOKEEPER_READS("zookeeper", 10);
+
+    private static final int MIB = 1 << 20;
+    private static final String STOMP_CONNECT =
+            "CONNECT\naccept-version:1.2\nhost:/\nlogin:guest\npasscode:guest\n\n\0";
+
+    final String listener;
+    final int connections;
+
+    Stall(String listener, int connections) {
+        this.listener = listener;
+        this.connections = connections;
+    }
+
+    byte[] request() {
+        String mebibyte = "x".repeat(MIB);
+        return switch (this) {
+            case HTTP_BODIES ->
+                    ascii(
+                            "POST /eureka/apps/A HTTP/1.1\r\nHost: h\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n"
+                                    + mebibyte.substring(1));
+            case EUREKA_FETCHES -> get("/eureka/apps", 1);
+            case NACOS_READS -> get("/nacos/v1/cs/configs?group=G&dataId=large-0", 200);
+            case KAFKA_REQUESTS -> ByteBuffer.allocate(15 * MIB).putInt(16 * MIB).array();
+            case KAFKA_SMALL_REQUESTS -> ByteBuffer.allocate(MIB).putInt(MIB).array();
+            case ROCKETMQ_REQUESTS -> ByteBuffer.allocate(4 * MIB).putInt(4 * MIB).array();
+            case REDIS_TRANSACTIONS ->
+                    ascii(
+                            "MULTI\r\n"
+                                    + ("*2\r\n$3\r\nGET\r\n$1048576\r\n" + mebibyte + "\r\n")
+                                            .repeat(15));
+            case REDIS_READS -> ascii("GET large-0\r\n".repeat(600));
+            case STOMP_TRANSACTIONS ->
+                    ascii(
+                            STOMP_CONNECT
+                                    + "BEGIN\ntransaction:t\n\n\0"
+                                    + ("SEND\ndestination:/queue/stalled\ntransaction:t\n\n"
+                                                    + mebibyte
+                                                    + "\0")
+                                            .repeat(15));
+            case STOMP_MESSAGES ->
+                    ascii(
+                            STOMP_CONNECT
+                                    + "SEND\ndestination:/queue/stalled\ncontent-length:16000000\n\n"
+                                    + mebibyte.repeat(15));
+            // A CONNECT without a client id, and a PUBLISH of 15 MiB.
+            case MQTT_MESSAGES ->
+                    ascii(
+                            "\20\14\0\4MQTT\4\2\0\0\0\0"
+                                    + "\60\200\200\300\7\0\1t"
+                                    + mebibyte.repeat(14));
+            case ZOOKEEPER_READS -> zooKeeperReads();
+        };
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static byte[] get(String path, int times) {
+        return ascii(("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n").repeat(times));
+    }
+
+    /// A `ConnectRequest`, and many `getData`.
+    private static byte[] zooKeeperReads() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(
+                ByteBuffer.allocate(49)
+                        .putInt(45)
+                        .putInt(0)
+                        .putLong(0)
+                        .putInt(40_000)
+                        .putLong(0)
+                        .putInt(16)
+                        .array());
+        byte[] path = ascii("/large-0");
+        for (int xid = 1; xid <= 600; xid++) {
+            out.writeBytes(
+                    ByteBuffer.allocate(17 + path.length)
+                            .putInt(13 + path.length)
+                            .putInt(xid)
+                            .putInt(4)
+                            .putInt(path.length)
+                            .put(path)
+                            .array());
+        }
+        return out.toByteArray();
+    }
+}

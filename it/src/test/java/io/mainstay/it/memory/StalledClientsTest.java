@@ -1,0 +1,114 @@
+package io.mainstay.it.memory;
+
+import static io.mainstay.it.memory.FullStores.TIMEOUT;
+import static io.mainstay.it.memory.FullStores.bytes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import java.util.zip.GZIPInputStream;
+
+/// Clients fill the buffers of a node whose stores are full.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class StalledClientsTest {
+
+    @TempDir Path home;
+    private final FullStores stores = new FullStores();
+
+    private NodeProcess start(int heapMib, String collector) {
+        return NodeProcess.start(
+                JavaProcess.sameJava(), FullHeapTest.flags(heapMib, collector), home);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, G1", "512, Serial"})
+    void otherClientsWorkWhileAllKindsOfBuffersAreFull(int heapMib, String collector)
+            throws Exception {
+        try (NodeProcess node = start(heapMib, collector)) {
+            for (StoreKind kind :
+                    List.of(
+                            StoreKind.INSTANCES,
+                            StoreKind.KEYS,
+                            StoreKind.ZNODES,
+                            StoreKind.DOCUMENTS)) {
+                stores.fill(kind, node);
+            }
+            try (var _ = new StalledClients(node, List.of(Stall.values()))) {
+                System.out.println("Memory: " + CliJson.at(FullStores.overview(node), "memory"));
+                assertThat(bytes(node, "buffers.usedBytes"))
+                        .isGreaterThan(bytes(node, "buffers.limitBytes") / 2);
+                stores.assertOthersWork(node);
+                stores.assertReadable(node);
+            }
+
+            Conditions.await("empty buffers", TIMEOUT, () -> hasEmptyBuffers(node));
+            stores.assertOthersWork(node);
+            assertThat(node.process().log()).doesNotContain("OutOfMemory", "OutOfDirectMemory");
+        }
+    }
+
+    private static boolean hasEmptyBuffers(NodeProcess node) throws Exception {
+        var pools = (Map<?, ?>) CliJson.at(FullStores.overview(node), "memory.pools");
+        if (Arrays.stream(PoolKind.values())
+                .filter(kind -> kind.branch() != PoolKind.Branch.CACHES)
+                .map(PoolKind::externalName)
+                .anyMatch(pools::containsKey)) {
+            throw new IllegalStateException("Pools in use: " + pools);
+        }
+        return true;
+    }
+
+    @Test
+    void aRegistryAtItsLimitIsFetchedWhole() throws Exception {
+        try (NodeProcess node = start(256, "Serial")) {
+            int instances = stores.fill(StoreKind.INSTANCES, node);
+
+            for (String path : List.of("apps", "apps/delta")) {
+                assertThat(countInstances(node, path, "application/xml", "identity"))
+                        .isEqualTo(instances);
+                assertThat(countInstances(node, path, "application/json", "gzip"))
+                        .isEqualTo(instances);
+            }
+            stores.assertOthersWork(node);
+        }
+    }
+
+    private static long countInstances(NodeProcess node, String path, String type, String encoding)
+            throws Exception {
+        URLConnection request = URI.create(node.eurekaUrl() + path).toURL().openConnection();
+        request.setReadTimeout(StoreClient.TIMEOUT_MS);
+        request.setRequestProperty("Accept", type);
+        request.setRequestProperty("Accept-Encoding", encoding);
+        InputStream body = request.getInputStream();
+        try (Scanner text =
+                new Scanner(
+                        encoding.equals("gzip") ? new GZIPInputStream(body) : body,
+                        StandardCharsets.UTF_8)) {
+            long count =
+                    text.findAll("large-[0-9]+").map(found -> found.group()).distinct().count();
+            assertThat(text.ioException()).isNull();
+            return count;
+        }
+    }
+}
