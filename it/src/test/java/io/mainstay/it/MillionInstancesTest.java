@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
 
 /// One node with a heap of 4 GiB holds a million Eureka instances, also after a crash.
 @Timeout(1_800)
@@ -73,8 +75,8 @@ class MillionInstancesTest {
 
             sendAll(node, "heartbeats", i -> request("PUT", "/" + service(i) + "/i" + i, ""), 200);
             send(node, List.of(request("GET", "/" + service(0), "")).iterator(), 200);
-            send(node, List.of(request("GET", "", "")).iterator(), 503);
-            send(node, List.of(request("GET", "/delta", "")).iterator(), 503);
+            assertThat(fetchAll(node)).isEqualTo(INSTANCES);
+            send(node, List.of(request("GET", "/delta", "")).iterator(), 200);
             System.out.printf("live heap: %d MiB%n", liveHeapBytes(node) >> 20);
             assertThat(node.process().log()).doesNotContain("OutOfMemory", "Memory is low");
         }
@@ -138,6 +140,19 @@ class MillionInstancesTest {
                     line = in.readLine();
                 }
             }
+        }
+    }
+
+    /// Returns the number of instances in a full fetch.
+    private static long fetchAll(NodeProcess node) throws IOException {
+        URLConnection fetch = URI.create(node.eurekaUrl() + "apps").toURL().openConnection();
+        fetch.setRequestProperty("Accept", "application/xml");
+        fetch.setRequestProperty("Accept-Encoding", "gzip");
+        try (var in =
+                new BufferedReader(
+                        new InputStreamReader(
+                                new GZIPInputStream(fetch.getInputStream()), UTF_8))) {
+            return in.lines().filter(line -> line.contains("<instanceId>")).count();
         }
     }
 
