@@ -126,6 +126,11 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     }
 
     @Override
+    public boolean failForMemory(String reason) {
+        return selected != null && selected.failForMemory(reason);
+    }
+
+    @Override
     public long flowControlledBytes() {
         return selected == null ? 0 : selected.flowControlledBytes();
     }

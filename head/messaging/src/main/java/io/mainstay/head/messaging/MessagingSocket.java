@@ -163,6 +163,12 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public boolean failForMemory(String reason) {
+        fail(new ClientException(Kind.LIMIT_REACHED, reason));
+        return true;
+    }
+
+    @Override
     public long flowControlledBytes() {
         return listed == null ? 0 : listed.client.unwrittenBytes();
     }

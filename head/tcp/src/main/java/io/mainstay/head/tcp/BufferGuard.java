@@ -133,14 +133,14 @@ final class BufferGuard extends ReadGate {
         if (stalledSeconds >= STALL_SECONDS
                 && pool.usedBytes() > pool.limitBytes() / 2
                 && (blocksOthers || memory.isAboveAverage(countedBytes))) {
-            LOG.warn(
-                    "Disconnecting {} client {}: buffer memory is low, and it has held {} bytes of incomplete requests or unread responses for {} s",
-                    protocol,
-                    channel.remoteAddress(),
-                    bytes,
-                    stalledSeconds);
+            String reason =
+                    "buffer memory is low, and it has held %d bytes of incomplete requests or unread responses for %d s"
+                            .formatted(bytes, stalledSeconds);
+            LOG.warn("Disconnecting {} client {}: {}", protocol, channel.remoteAddress(), reason);
             stop();
-            context.close();
+            if (!channel.isWritable() || !connection.failForMemory(reason)) {
+                context.close();
+            }
         }
     }
 

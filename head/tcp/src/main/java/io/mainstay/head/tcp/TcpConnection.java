@@ -47,6 +47,13 @@ public interface TcpConnection {
         return Long.MAX_VALUE;
     }
 
+    /// Sends the protocol's error for exhausted memory, and then closes the connection.
+    ///
+    /// @return false if the protocol has no such error, in which case the caller closes the socket
+    default boolean failForMemory(String reason) {
+        return false;
+    }
+
     /// Returns the pool to which the protocol itself charges its input and output, if it does.
     default @Nullable MemoryPool ownBufferPool() {
         return null;

@@ -225,6 +225,11 @@ final class WebSocketConnection extends ChannelDuplexHandler implements TcpConne
     }
 
     @Override
+    public boolean failForMemory(String reason) {
+        return protocol.failForMemory(reason);
+    }
+
+    @Override
     public long flowControlledBytes() {
         return protocol.flowControlledBytes();
     }
