@@ -39,6 +39,10 @@ public final class ReservationQueue {
         return false;
     }
 
+    public synchronized boolean hasWaiters() {
+        return !waiting.isEmpty();
+    }
+
     /// Releases a granted reservation, or cancels a pending one.
     public void release(Reservation reservation) {
         List<Reservation> granted = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.common.memory.ReservationQueue;
 import io.mainstay.common.memory.ReservationQueue.Reservation;
+import io.mainstay.head.web.HttpResponses;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -21,6 +22,8 @@ final class EurekaResponseStream {
 
     /// The encoder's buffers, its compressor and the chunk in flight.
     private static final int STREAM_BYTES = 512 << 10;
+
+    private static final long STALL_MS = 10_000;
 
     private final Context loop = Vertx.currentContext();
     private final HttpServerRequest request;
@@ -59,12 +62,12 @@ final class EurekaResponseStream {
             return;
         }
         boolean gzip = EurekaResponses.acceptsGzip(request);
-        loop.executeBlocking(() -> new EurekaChunkEncoder(document.get(), cache, gzip))
+        loop.executeBlocking(() -> new EurekaChunkEncoder(document.get(), cache, gzip), false)
                 .onComplete(this::encodeNext, this::onFailure);
     }
 
     private void encodeNext(EurekaChunkEncoder encoder) {
-        loop.executeBlocking(encoder::next)
+        loop.executeBlocking(encoder::next, false)
                 .onComplete(
                         chunk -> onChunk(encoder, Buffer.buffer(chunk)),
                         failure -> {
@@ -89,7 +92,20 @@ final class EurekaResponseStream {
         } else if (chunk.length() == 0) {
             encodeNext(encoder);
         } else {
-            response.write(chunk).onComplete(_ -> encodeNext(encoder), _ -> finish(encoder));
+            long timer = loop.owner().setPeriodic(STALL_MS, _ -> onStalled());
+            response.write(chunk)
+                    .andThen(_ -> loop.owner().cancelTimer(timer))
+                    .onComplete(_ -> encodeNext(encoder), _ -> finish(encoder));
+        }
+    }
+
+    /// Closing fails the pending write, which releases the memory.
+    private void onStalled() {
+        if (memory.hasWaiters()) {
+            LOG.info(
+                    "Closed connection from {}: it has stopped reading a response, and others wait for its memory",
+                    request.remoteAddress());
+            HttpResponses.abort(request);
         }
     }
 

@@ -99,7 +99,7 @@ class EurekaLargeResponsesTest {
     }
 
     @Test
-    void aClientThatStopsReadingHoldsOneStreamUntilItDisconnects() throws Exception {
+    void aClientThatStopsReadingLosesItsStreamToOneThatWaits() throws Exception {
         MemoryPool streams = small.pool(PoolKind.EUREKA_STREAMS);
         try (EurekaHeadFixture head = start(small, 50_000)) {
             try (Socket stalled = new Socket()) {
@@ -113,9 +113,9 @@ class EurekaLargeResponsesTest {
                                         .getBytes(StandardCharsets.US_ASCII));
                 await().atMost(TIMEOUT).until(() -> streams.usedBytes() > 0);
                 assertThat(head.json("/eureka/apps/SMALL0").statusCode()).isEqualTo(200);
+                assertThat(fetch(head, "apps", "application/json", "gzip")).contains("i149");
             }
 
-            assertThat(fetch(head, "apps", "application/json", "gzip")).contains("i149");
             await().atMost(TIMEOUT).until(() -> streams.usedBytes() == 0);
         }
     }

@@ -4,6 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
 
 /// Sends the short HTTP responses that all HTTP listeners use. Call only on the request's event
 /// loop.
@@ -65,5 +66,10 @@ public final class HttpResponses {
         String length = request.headers().get(HttpHeaders.CONTENT_LENGTH);
         return request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
                 || (length != null && !length.equals("0"));
+    }
+
+    /// Closes the request's connection without waiting for its unread output.
+    public static void abort(HttpServerRequest request) {
+        UnreadResponseGuard.abort(((ConnectionBase) request.connection()).channel());
     }
 }
