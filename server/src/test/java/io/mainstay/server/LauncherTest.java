@@ -133,6 +133,7 @@ class LauncherTest {
             assertThat(startWithMemory(program, size))
                     .contains("-Xmx849m -XX:MaxDirectMemorySize=849m");
         }
+        assertThat(startWithMemory(program, "100g")).contains("-Xmx31744m");
         for (String size :
                 List.of(
                         "2",
