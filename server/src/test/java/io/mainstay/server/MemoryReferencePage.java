@@ -25,7 +25,7 @@ final class MemoryReferencePage {
         ## Pools
 
         Each kind of buffer or cache has a pool on every node. A pool's limit is the smaller of its own max and %d%% of what the
-        other pools leave free, or %d%% for a cache. So the largest pool is limited first, and only its clients wait or get an error.
+        other pools leave free, or %d%% for a cache. So the largest pool is limited first, and leaves room for the others.
         However little is free, each pool may have 1/%d of the memory.
 
         `mainstay status --all`, the console's overview and `mainstay_memory_pool_used_bytes` show the pools.

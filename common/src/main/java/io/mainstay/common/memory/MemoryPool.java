@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Counts the memory of one use, such as Kafka's fetch responses. Its limit falls while other pools
 /// of the [MemoryTree] or the stored state grow, so the pool may be above it. Thread-safe.
 ///
-/// An empty pool admits a request of any size. So a waiter always has a holder that will wake it,
+/// An empty pool admits a waiter of any size. So a waiter always has a holder that will wake it,
 /// provided that nobody waits while it holds a part of the same request.
 public final class MemoryPool {
 

@@ -423,8 +423,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
+    /// Includes a pause by the server's guards.
     boolean isReadPaused() {
-        return readPaused;
+        return readPaused || !channel().config().isAutoRead();
     }
 
     @Override

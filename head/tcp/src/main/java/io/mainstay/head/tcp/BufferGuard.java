@@ -31,6 +31,9 @@ final class BufferGuard extends ReadGate {
 
     static final int STALL_SECONDS = 10;
 
+    /// The time for which a client may stall in its turn while others wait for it.
+    static final int TURN_SECONDS = 3;
+
     private final String protocol;
     private final TcpConnection connection;
     private final ConnectionMemory memory;
@@ -129,10 +132,12 @@ final class BufferGuard extends ReadGate {
             }
             return;
         }
-        boolean blocksOthers = throttle != null && throttle.hasTurn();
-        if (stalledSeconds >= STALL_SECONDS
-                && pool.usedBytes() > pool.limitBytes() / 2
-                && (blocksOthers || memory.isAboveAverage(countedBytes))) {
+        boolean blocksOthers =
+                throttle != null && throttle.hasTurn() && memory.turns().hasWaiters();
+        boolean isExcessive =
+                pool.usedBytes() > pool.limitBytes() / 2 && memory.isAboveAverage(countedBytes);
+        if ((blocksOthers && stalledSeconds >= TURN_SECONDS)
+                || (isExcessive && stalledSeconds >= STALL_SECONDS)) {
             String reason =
                     "buffer memory is low, and it has held %d bytes of incomplete requests or unread responses for %d s"
                             .formatted(bytes, stalledSeconds);

@@ -3,7 +3,6 @@ package io.mainstay.head.tcp;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
-import io.mainstay.common.memory.ReservationQueue;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,7 +17,7 @@ final class ConnectionMemory {
     private final MemoryPool login;
     private final MemoryPool held;
 
-    private final ReservationQueue turns = new ReservationQueue(MemoryPool.withLimit(1));
+    private final TurnQueue turns = new TurnQueue();
     private final AtomicLong ownBytes = new AtomicLong();
     private final AtomicInteger holders = new AtomicInteger();
 
@@ -62,7 +61,7 @@ final class ConnectionMemory {
     }
 
     /// Returns the queue in which connections wait for their turn while that pool is full.
-    ReservationQueue turns() {
+    TurnQueue turns() {
         return turns;
     }
 }

@@ -1,8 +1,6 @@
 package io.mainstay.head.tcp;
 
 import io.mainstay.common.memory.MemoryPool;
-import io.mainstay.common.memory.ReservationQueue;
-import io.mainstay.common.memory.ReservationQueue.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,7 @@ final class InputThrottle {
     private final Executor loop;
     private final Runnable onResumed;
     private final Runnable onRoom = () -> execute(this::resume);
-    private @Nullable Reservation turn;
+    private @Nullable Turn turn;
     private boolean hasTurn;
     private long inputBytes;
 
@@ -54,17 +52,23 @@ final class InputThrottle {
         }
         // A release that comes first is noticed at the next one, or at the turn.
         pool.whenRoom(onRoom, RESUMED_BYTES);
-        ReservationQueue turns = memory.turns();
-        Reservation[] requested = new Reservation[1];
-        requested[0] = new Reservation(1, () -> execute(() -> onTurn(requested[0])));
-        turn = requested[0];
-        hasTurn = turns.reserve(requested[0]);
+        Turn requested = new Turn();
+        turn = requested;
+        hasTurn = memory.turns().join(requested);
     }
 
-    private void onTurn(Reservation granted) {
-        if (turn == granted) {
-            hasTurn = true;
-            onResumed.run();
+    /// One place in the [TurnQueue].
+    private final class Turn implements Runnable {
+        @Override
+        public void run() {
+            execute(this::onGranted);
+        }
+
+        private void onGranted() {
+            if (turn == this) {
+                hasTurn = true;
+                onResumed.run();
+            }
         }
     }
 
@@ -77,7 +81,7 @@ final class InputThrottle {
     void stop() {
         if (turn != null) {
             memory.held().cancel(onRoom);
-            memory.turns().release(turn);
+            memory.turns().leave(turn);
             turn = null;
             hasTurn = false;
         }

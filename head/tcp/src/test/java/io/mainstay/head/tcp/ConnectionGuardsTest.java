@@ -12,6 +12,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -186,10 +187,10 @@ class ConnectionGuardsTest {
 
     @Test
     void underPressureOnlyLargeClientsThatStallAreClosed() {
-        Client stalled = new Client(true).send(9 * MIB);
-        Client small = new Client(true).send(MIB / 4);
-        Client progressing = new Client(true).send(9 * MIB);
-        Client backpressured = new Client(true).send(9 * MIB);
+        Client stalled = new Client(true).send(MIB * 2 / 3);
+        Client small = new Client(true).send(MIB / 10);
+        Client progressing = new Client(true).send(MIB * 2 / 3);
+        Client backpressured = new Client(true).send(MIB * 2 / 3);
         backpressured.channel.config().setAutoRead(false);
 
         for (int second = 0; second < BufferGuard.STALL_SECONDS; second++) {
@@ -232,7 +233,8 @@ class ConnectionGuardsTest {
         Client waiting = new Client(true).send(MIB);
         Client last = new Client(true).send(MIB);
 
-        pass(BufferGuard.STALL_SECONDS + 1, stalled, waiting, last);
+        pass(BufferGuard.TURN_SECONDS, waiting, last, stalled);
+        waiting.channel.runPendingTasks();
         assertThat(List.of(stalled, waiting, last))
                 .extracting(client -> client.channel.isOpen())
                 .containsExactly(false, true, true);
@@ -241,5 +243,20 @@ class ConnectionGuardsTest {
         memory.held().release(6 * MIB);
         last.channel.runPendingTasks();
         assertThat(last.isRead()).isTrue();
+    }
+
+    @Test
+    void aNewClientDoesNotWaitBehindAStalledCrowd() {
+        memory.held().add(6 * MIB);
+        List<Client> all = new ArrayList<>();
+        for (int i = 0; i <= 50; i++) {
+            all.add(new Client(true).send(MIB / 8));
+        }
+
+        pass(2 * BufferGuard.TURN_SECONDS, all.toArray(Client[]::new));
+
+        assertThat(all.getLast().channel.isOpen()).isTrue();
+        assertThat(all.getLast().isRead()).isTrue();
+        assertThat(all.get(2).isRead()).isFalse();
     }
 }

@@ -1,0 +1,48 @@
+package io.mainstay.head.tcp;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashSet;
+
+/// Gives the turn to one of its members at a time. It alternates between the oldest, so that none
+/// starves, and the newest, so that a client does not wait behind a crowd that has stalled.
+/// Thread-safe.
+final class TurnQueue {
+
+    // Guarded by this.
+    private final LinkedHashSet<Runnable> waiting = new LinkedHashSet<>();
+    private @Nullable Runnable holder;
+    private boolean isNewestNext;
+
+    /// @param member runs on any thread when it gets the turn later
+    /// @return whether it has the turn at once
+    synchronized boolean join(Runnable member) {
+        if (holder == null) {
+            holder = member;
+            return true;
+        }
+        waiting.add(member);
+        return false;
+    }
+
+    synchronized boolean hasWaiters() {
+        return !waiting.isEmpty();
+    }
+
+    /// Gives up the turn, or the wait for it.
+    void leave(Runnable member) {
+        Runnable next = null;
+        synchronized (this) {
+            if (!waiting.remove(member) && member.equals(holder)) {
+                if (!waiting.isEmpty()) {
+                    next = isNewestNext ? waiting.removeLast() : waiting.removeFirst();
+                    isNewestNext = !isNewestNext;
+                }
+                holder = next;
+            }
+        }
+        if (next != null) {
+            next.run();
+        }
+    }
+}
