@@ -7,8 +7,11 @@ const TITLES: Record<string, string> = {
   history: "Document history",
   keys: "Redis keys",
   znodes: "Znodes",
+  locks: "Locks, counters and Bloom filters",
+  routes: "Gateway routes",
   mqtt: "MQTT sessions and retained messages",
   transactions: "Open transactions",
+  endedTransactions: "Finished transactions",
   rowLocks: "Row locks",
 };
 

@@ -544,7 +544,7 @@ export interface Memory {
   buffers: MemoryUse;
   direct: MemoryUse;
   /**
-   * The pools that hold memory, by name. Those on the heap share `buffers`, and the others `direct`.
+   * The pools that hold memory, by name, and the part of each protocol or state machine as `pool/owner`. Those on the heap share `buffers`, and the others `direct`.
    */
   pools: {
     [k: string]: MemoryUse;

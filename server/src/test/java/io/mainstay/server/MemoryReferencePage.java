@@ -1,6 +1,7 @@
 package io.mainstay.server;
 
 import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.PoolKind.Branch;
@@ -25,8 +26,9 @@ final class MemoryReferencePage {
         ## Pools
 
         Each kind of buffer or cache has a pool on every node. A pool's limit is the smaller of its own max and %d%% of what the
-        other pools leave free, or %d%% for a cache. So the largest pool is limited first, and leaves room for the others.
-        However little is free, each pool may have 1/%d of the memory.
+        other pools leave free, or %d%% for a cache. So the largest pool is limited first.
+                However little is free, each pool may have 1/%d of the memory. Where protocols share a pool, each has a part, such
+                as `socket-buffers/kafka`. A part may take what the others leave, and always 1/%d of the pool's limit.
 
         `mainstay status --all`, the console's overview and `mainstay_memory_pool_used_bytes` show the pools.
 
@@ -54,6 +56,7 @@ final class MemoryReferencePage {
                         PoolBalancer.BUFFER_PERCENT,
                         PoolBalancer.CACHE_PERCENT,
                         PoolBalancer.GUARANTEED_DIVISOR,
+                        MemoryPool.PART_GUARANTEE_DIVISOR,
                         PoolBalancer.HEAP_PERCENT,
                         PoolBalancer.IDLE_HEAP_BYTES >> 20,
                         PoolBalancer.MIN_HEAP_DIVISOR,

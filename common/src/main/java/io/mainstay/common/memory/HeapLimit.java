@@ -45,7 +45,6 @@ public enum HeapLimit {
             Share.of(8),
             "Size of a tree above which it takes no cache entries or idempotency keys"),
     ZNODE_DELETION(Unit.BYTES, Share.of(4), "The paths of one recursive delete"),
-    GATEWAY_ROUTES(Unit.BYTES, Share.of(2), "Gateway routes with their last 20 revisions"),
     ROUTE_FILE(Unit.BYTES, Share.of(32), "One route file"),
     ROUTE_FILE_VALUES(Unit.ITEMS, new Share(3_500, 0, 2_000_000), "Properties of a route file"),
     ROUTE_FILE_CHARS(

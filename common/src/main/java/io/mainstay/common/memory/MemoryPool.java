@@ -1,10 +1,14 @@
 package io.mainstay.common.memory;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts the memory of one use, such as Kafka's fetch responses. Its limit falls while other pools
@@ -17,7 +21,12 @@ public final class MemoryPool {
     /// The unit of [#resize].
     private static final int STEP_SHIFT = 16;
 
+    /// Each [part][#partOf] may have this fraction of the pool's limit, however large the others are.
+    public static final int PART_GUARANTEE_DIVISOR = 8;
+
     private final AtomicLong usedBytes = new AtomicLong();
+    private final @Nullable MemoryPool parent;
+    private final Map<String, MemoryPool> parts = new ConcurrentSkipListMap<>();
     private final long reportBytes;
     private final Runnable onChanged;
 
@@ -31,6 +40,11 @@ public final class MemoryPool {
 
     /// @param onChanged runs when the use has changed by `reportBytes` since the last [#report]
     MemoryPool(long reportBytes, Runnable onChanged) {
+        this(null, reportBytes, onChanged);
+    }
+
+    private MemoryPool(@Nullable MemoryPool parent, long reportBytes, Runnable onChanged) {
+        this.parent = parent;
         this.reportBytes = reportBytes;
         this.onChanged = onChanged;
     }
@@ -42,23 +56,39 @@ public final class MemoryPool {
         return pool;
     }
 
+    /// Returns the part of one protocol or state machine. It may take what the other parts leave, and
+    /// always its guaranteed fraction. So clients that fill the pool do not stop those of other parts.
+    public MemoryPool partOf(String owner) {
+        return parts.computeIfAbsent(owner, _ -> new MemoryPool(this, Long.MAX_VALUE, () -> {}));
+    }
+
+    /// Returns the parts by owner.
+    public Map<String, MemoryPool> parts() {
+        return Collections.unmodifiableMap(parts);
+    }
+
     public long usedBytes() {
         return usedBytes.get();
     }
 
     public long limitBytes() {
-        return limitBytes;
+        if (parent == null) {
+            return limitBytes;
+        }
+        long othersBytes = Math.max(0, parent.usedBytes() - usedBytes());
+        return Math.max(
+                parent.limitBytes / PART_GUARANTEE_DIVISOR, parent.limitBytes - othersBytes);
     }
 
     public boolean isFull() {
-        return usedBytes.get() >= limitBytes;
+        return usedBytes.get() >= limitBytes();
     }
 
     /// Counts memory regardless of the limit.
     ///
     /// @param bytes negative for a release, which may run waiters on this thread
     public void add(long bytes) {
-        reportIfDue(usedBytes.addAndGet(bytes));
+        onCounted(usedBytes.addAndGet(bytes), bytes);
         if (bytes < 0) {
             wakeWaiters();
         }
@@ -88,11 +118,11 @@ public final class MemoryPool {
     public boolean tryAdd(long bytes, long ownBytes) {
         while (true) {
             long used = usedBytes.get();
-            if (used > ownBytes && used + bytes > limitBytes) {
+            if (used > ownBytes && used + bytes > limitBytes()) {
                 return false;
             }
             if (usedBytes.compareAndSet(used, used + bytes)) {
-                reportIfDue(used + bytes);
+                onCounted(used + bytes, bytes);
                 return true;
             }
         }
@@ -103,7 +133,7 @@ public final class MemoryPool {
     ///
     /// @param bytes positive
     public boolean addUnlessFull(long bytes) {
-        return tryAdd(bytes, limitBytes - 1);
+        return tryAdd(bytes, limitBytes() - 1);
     }
 
     /// Returns whether [#tryAdd] with no own bytes would succeed. If not, see [#whenRoom].
@@ -117,7 +147,7 @@ public final class MemoryPool {
 
     private boolean hasRoom(long bytes) {
         long used = usedBytes.get();
-        return used == 0 || used + bytes <= limitBytes;
+        return used == 0 || used + bytes <= limitBytes();
     }
 
     /// Runs the waiter once, on any thread, after a release that leaves the pool below its limit.
@@ -142,7 +172,7 @@ public final class MemoryPool {
 
     private synchronized List<Runnable> takeDueWaiters() {
         List<Runnable> due = new ArrayList<>();
-        long roomBytes = limitBytes - usedBytes.get();
+        long roomBytes = limitBytes() - usedBytes.get();
         Iterator<Map.Entry<Runnable, Long>> oldest = waiters.entrySet().iterator();
         while (roomBytes > 0 && oldest.hasNext()) {
             Map.Entry<Runnable, Long> waiter = oldest.next();
@@ -165,10 +195,13 @@ public final class MemoryPool {
             shrinker.run();
         }
         wakeWaiters();
+        parts.values().forEach(MemoryPool::wakeWaiters);
     }
 
-    private void reportIfDue(long used) {
-        if (Math.abs(used - reportedBytes) >= reportBytes) {
+    private void onCounted(long used, long change) {
+        if (parent != null) {
+            parent.onCounted(parent.usedBytes.addAndGet(change), change);
+        } else if (Math.abs(used - reportedBytes) >= reportBytes) {
             onChanged.run();
         }
     }

@@ -72,6 +72,14 @@ public final class PoolBalancer {
         return usedBytes(true);
     }
 
+    /// Returns the memory in all [parts][MemoryPool#partOf] of one owner.
+    public long usedBytesOf(String owner) {
+        return pools.values().stream()
+                .map(pool -> pool.parts().get(owner))
+                .mapToLong(part -> part == null ? 0 : part.usedBytes())
+                .sum();
+    }
+
     private long usedBytes(boolean direct) {
         return pools.entrySet().stream()
                 .filter(entry -> isDirect(entry.getKey()) == direct)

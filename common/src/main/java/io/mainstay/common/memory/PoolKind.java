@@ -3,6 +3,16 @@ package io.mainstay.common.memory;
 /// The uses of memory that are not stored state. Each has a [MemoryPool] on every node. The
 /// manual's page on memory is generated from this list.
 public enum PoolKind {
+    CONNECTIONS(
+            "connections",
+            Branch.BUFFERS,
+            2,
+            "Client connections: 4 KiB each, 6 with HTTP, 10 with gRPC, and 10 more with TLS"),
+    PENDING_COMMANDS(
+            "pending-commands",
+            Branch.BUFFERS,
+            4,
+            "Raft commands of up to 1 MiB that wait for their result"),
     QUEUE_PUBLISHES(
             "queue-publishes", Branch.BUFFERS, 8, "Publishes to queues that are not yet stored"),
     QUEUE_INPUT(
@@ -14,13 +24,18 @@ public enum PoolKind {
             "queue-transactions",
             Branch.BUFFERS,
             4,
-            "Open transactions of AMQP 1.0, OpenWire and STOMP"),
+            "Open transactions of AMQP, OpenWire and STOMP"),
     QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
     MQTT_FANOUT(
             "mqtt-fanout",
             Branch.BUFFERS,
             16,
             "QoS 0 messages that wait for a SUBACK or behind retained messages"),
+    MQTT_REPLAYS(
+            "mqtt-replays",
+            Branch.BUFFERS,
+            16,
+            "Retained and resumed messages above 64 KiB that are being sent"),
     STOMP_BACKLOG("stomp-backlog", Branch.BUFFERS, 8, "Topic messages for slow STOMP clients"),
     KAFKA_PRODUCE(
             "kafka-produce",
@@ -68,6 +83,7 @@ public enum PoolKind {
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 
     LARGE_COMMANDS("large-commands", Branch.RESERVED, 8, "Raft commands above 1 MiB in flight"),
+    SNAPSHOTS("snapshots", Branch.RESERVED, 2, "Old state while a snapshot is written or loaded"),
 
     LOGIN_INPUT("login-input", Branch.DIRECT, 16, "Input of TCP clients before their login"),
     SOCKET_BUFFERS(
@@ -80,7 +96,7 @@ public enum PoolKind {
             "queue-deliveries",
             Branch.DIRECT,
             4,
-            "Unsent deliveries above 64 KiB of AMQP 1.0, OpenWire, STOMP and MQTT"),
+            "Unsent deliveries above 64 KiB of AMQP, OpenWire, STOMP and MQTT"),
     STOMP_COPIES("stomp-copies", Branch.DIRECT, 4, "Unsent topic messages above 64 KiB"),
     REDIS_BUFFERS("redis-buffers", Branch.DIRECT, 2, "Redis requests and unread replies");
 

@@ -8,8 +8,11 @@ public enum StoreKind {
     /// The keyspace has its own limit in its log.
     KEYS("keys", "Redis keys", 1, ""),
     ZNODES("znodes", "znodes", 3, "coordination.max-tree-bytes"),
+    LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
+    ROUTES("routes", "gateway routes", 1, ""),
     MQTT("mqtt", "MQTT sessions and retained messages", 1, ""),
     TRANSACTIONS("transactions", "open global transactions", 16, ""),
+    ENDED_TRANSACTIONS("endedTransactions", "finished global transactions", 1, ""),
     ROW_LOCKS("rowLocks", "locked rows of global transactions", 1, "");
 
     private final String externalName;

@@ -38,6 +38,23 @@ class MemoryPoolTest {
     }
 
     @Test
+    void aPartTakesWhatTheOthersLeaveAndAlwaysItsGuarantee() {
+        MemoryPool greedy = pool.partOf("greedy");
+        MemoryPool modest = pool.partOf("modest");
+        assertThat(greedy.tryAdd(MIB)).isTrue();
+        assertThat(greedy.tryAdd(1)).isFalse();
+        assertThat(modest.tryAdd(MIB / 8)).isTrue();
+        assertThat(modest.hasRoomOrWait(1, () -> woken.add("modest"))).isFalse();
+        assertThat(pool.usedBytes()).isEqualTo(MIB + MIB / 8);
+
+        greedy.release(MIB / 2);
+        pool.maintain();
+        assertThat(woken).containsExactly("modest");
+        assertThat(modest.limitBytes()).isEqualTo(MIB / 2);
+        assertThat(greedy.limitBytes()).isEqualTo(MIB - MIB / 8);
+    }
+
+    @Test
     void onlyTheSoleHolderMayExceedTheLimit() {
         MemoryAccount sole = new MemoryAccount(pool);
         assertThat(sole.tryAdd(2 * MIB)).isFalse();

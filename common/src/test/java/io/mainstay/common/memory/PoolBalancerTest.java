@@ -39,7 +39,10 @@ class PoolBalancerTest {
     @Test
     void aPoolOfBuffersAloneReachesItsOwnMax() {
         for (PoolKind kind : PoolKind.values()) {
-            if (kind.branch() != Branch.CACHES) {
+            if (kind == PoolKind.CONNECTIONS) {
+                // Only a larger heap or G1 has room for its max.
+                assertThat(tree.pool(kind).limitBytes()).isGreaterThan(HEAP_BYTES / 3);
+            } else if (kind.branch() != Branch.CACHES) {
                 assertThat(tree.pool(kind).limitBytes())
                         .as("%s", kind)
                         .isEqualTo(kind.max().applyTo(HEAP_BYTES));

@@ -54,7 +54,7 @@ interface StoreClient extends AutoCloseable {
                                     "tcp://" + node.address() + ":" + node.port("mqtt"),
                                     MqttClient.generateClientId(),
                                     new MemoryPersistence()));
-            case DOCUMENT_HISTORY, TRANSACTIONS, ROW_LOCKS ->
+            case DOCUMENT_HISTORY, LOCKS, ROUTES, TRANSACTIONS, ENDED_TRANSACTIONS, ROW_LOCKS ->
                     throw new IllegalArgumentException("No client for " + kind);
         };
     }

@@ -14,6 +14,7 @@ import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.configuration.view.DocumentView;
 import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.command.CoordinationCommand;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -149,17 +151,63 @@ final class StoreSamples {
         all.put("instances, large", () -> instances(FEW, 10, 10, 2_000, false));
         all.put("instances, many keys", () -> instances(FEW, 10, 500, 5, false));
         all.put("instances, just removed", () -> instances(FEW, 10, 10, 2_000, true));
+        all.put("locks, small", () -> locks(10_000, i -> acquire("l" + i, "h", "")));
+        all.put(
+                "locks, with data",
+                () -> locks(FEW, i -> acquire("l" + i % 10, "h" + i, text(i, 4_000))));
+        all.put(
+                "locks, long names",
+                () -> locks(5_000, i -> acquire(text(i, 200), text(i, 200), "")));
+        all.put(
+                "counters",
+                () -> locks(MANY, i -> _ -> new CoordinationCommand.AddToCounter("c" + i, 1_000)));
+        all.put(
+                "Bloom filters",
+                () ->
+                        locks(
+                                FEW,
+                                i ->
+                                        _ ->
+                                                new CoordinationCommand.AddToFilter(
+                                                        "f" + i, 10_000, new long[] {i})));
+        all.putAll(MqttSamples.all());
+        all.putAll(TransactionSamples.all());
         return all;
     }
 
-    private static String text(int number, int length) {
+    private static LongFunction<CoordinationCommand> acquire(
+            String name, String holder, String data) {
+        return session ->
+                new CoordinationCommand.Acquire(
+                        new LockRequest(session, name, holder, 1, LockRequest.ALL, data), false);
+    }
+
+    /// @param commands returns the command for a number and a session
+    private static LongSupplier locks(
+            int count, IntFunction<LongFunction<CoordinationCommand>> commands) {
+        CoordinationMachine machine = new CoordinationMachine((_, _) -> {});
+        var session =
+                (SessionOutcome.Open)
+                        machine.apply(0, 1, new CoordinationCommand.OpenSession(1, new byte[16]))
+                                .reply();
+        for (int i = 0; i < count; i++) {
+            CoordinationCommand command = commands.apply(i).apply(session.session());
+            apply(
+                    machine,
+                    i + 1,
+                    CoordinationCommandCodec.levelOf(command),
+                    CoordinationCommandCodec.encode(command));
+        }
+        return machine::lockBytes;
+    }
+
+    static String text(int number, int length) {
         String prefix = Integer.toString(number);
         return prefix + "x".repeat(Math.max(0, length - prefix.length()));
     }
 
-    private static <C> void apply(
-            StateMachine<C, ?> machine, long offset, int level, ByteBuffer command) {
-        machine.apply(offset, 1, machine.decode(level, command));
+    static <C> void apply(StateMachine<C, ?> machine, long offset, int level, ByteBuffer command) {
+        machine.apply(offset, 1, machine.decode(level, command, offset << 20));
         machine.publish(offset);
     }
 

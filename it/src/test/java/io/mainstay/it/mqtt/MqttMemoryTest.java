@@ -57,6 +57,45 @@ class MqttMemoryTest {
         }
     }
 
+    /// Their messages are larger than the heap, and each has its own.
+    @Test
+    void devicesThatVanishDuringADownloadHoldNoMemory() throws IOException {
+        int devices = 400;
+        String image = "x".repeat(800_000);
+        var publisher = connected();
+        assertThat(publisher.publish("firmware/all", image, 1, true)).isEqualTo("PUBACK 00");
+        for (int i = 0; i < devices; i++) {
+            try (var device = new RawMqttClient(node.port("mqtt"), 5)) {
+                device.resume("device" + i);
+                if (i % 4 == 0) {
+                    device.subscribe("firmware/all", 1);
+                } else {
+                    device.subscribe("firmware/" + i, 2);
+                    publisher.publish("firmware/" + i, i + image, 2, false);
+                }
+                assertThat(device.read().type()).isEqualTo(RawMqttClient.PUBLISH);
+            }
+        }
+        var healthy = connected();
+        healthy.subscribe("orders", 2);
+        publisher.publish("orders", image, 2, false);
+        assertThat(healthy.next()).isEqualTo("PUBLISH orders " + image + " q2");
+
+        List<RawMqttClient> returned = new ArrayList<>();
+        for (int i = 0; i < devices; i += 7) {
+            clients.add(new RawMqttClient(node.port("mqtt"), 5));
+            returned.add(clients.getLast());
+            assertThat(clients.getLast().resume("device" + i)).isEqualTo(MqttCases.PRESENT);
+        }
+        for (int i = 0; i < devices; i += 7) {
+            assertThat(returned.get(i / 7).next())
+                    .isEqualTo(
+                            i % 4 == 0
+                                    ? "PUBLISH firmware/all " + image + " q1 retain dup"
+                                    : "PUBLISH firmware/" + i + " " + i + image + " q2 dup");
+        }
+    }
+
     @Test
     void levelsOfFiltersCountAgainstTheLimit() throws IOException {
         var client = connected();

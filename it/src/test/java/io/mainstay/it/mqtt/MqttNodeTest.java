@@ -178,7 +178,7 @@ class MqttNodeTest extends MqttCases {
     }
 
     @Test
-    void largeDeliveryWaitsUntilOtherSessionsMakeRoom() throws Exception {
+    void largeDeliveryDoesNotWaitForOtherSessions() throws Exception {
         String large = "x".repeat(600_000);
         var publisher = connected(5);
         var holders =
@@ -195,10 +195,9 @@ class MqttNodeTest extends MqttCases {
         publisher.publish("room/2", large, 2, false);
         publisher.publish("room/3", "m", 2, false);
         expect(small, "PUBLISH room/3 m q2");
+        expect(waiting, "PUBLISH room/2 " + large + " q2");
         waiting.sendHex("c000");
         expect(waiting, "PINGRESP 00");
-        holders.getFirst().disconnect();
-        expect(waiting, "PUBLISH room/2 " + large + " q2");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.proposal.PendingBytesLimiter;
 
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -132,7 +134,12 @@ public final class CommandBatcher<R> {
         this.machine = machine;
         this.failures = failures;
         this.large = group.largeCommands();
-        this.pending = new PendingBytesLimiter(maxPendingBytes);
+        this.pending =
+                new PendingBytesLimiter(
+                        maxPendingBytes,
+                        group.memory()
+                                .pool(PoolKind.PENDING_COMMANDS)
+                                .partOf(machine.name().toLowerCase(Locale.ROOT).replace('_', '-')));
     }
 
     /// Submits a client's command through the current leader, see [RaftGroup#submit]. Never blocks.
@@ -163,6 +170,11 @@ public final class CommandBatcher<R> {
     ///     apply thread, the driver thread or another caller of this method
     public boolean hasCapacity(Runnable onCapacity) {
         return pending.hasCapacity(onCapacity);
+    }
+
+    /// Whether a caller without backpressure should reject its clients' commands for now.
+    public boolean isShortOfMemory() {
+        return pending.isShortOfMemory();
     }
 
     /// Proposes a command that this node generated as the leader and that only frees space.

@@ -56,9 +56,16 @@ public interface RaftGroup {
     default void enableInlineCommit(Executor afterIteration) {}
 
     /// Runs a short task on the calling thread while the group's apply thread is paused between two
-    /// iterations. Only the apply thread of `meta` may call this, which rules out deadlocks.
+    /// iterations. Only one thread of a node may call this, which rules out deadlocks.
     default void runWithApplyPaused(Runnable task) {
         task.run();
+    }
+
+    /// Takes this replica out of service until it is rebuilt, after a failure has left its state in doubt.
+    ///
+    /// @param description the activity that failed, for the log
+    default void fence(String description, Throwable cause) {
+        throw new IllegalStateException(description + " failed", cause);
     }
 
     /// Fails unless the caller may use the state that the group's apply thread owns.
@@ -99,6 +106,11 @@ public interface RaftGroup {
     /// Returns the memory budget that all large commands of this node share.
     default LargeCommands largeCommands() {
         return LargeCommands.in(MemoryTree.ofJvm(0));
+    }
+
+    /// Returns the memory to which this replica's pending commands are charged.
+    default MemoryTree memory() {
+        return MemoryTree.ofJvm(0);
     }
 
     /// Whether the cluster's format level allows [large commands][LargeCommands]. It does not

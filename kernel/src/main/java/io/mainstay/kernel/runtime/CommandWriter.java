@@ -43,6 +43,13 @@ public final class CommandWriter<R> {
     /// Writes a client's command through the current leader. `done` is called once, on any thread;
     /// the local views include the change by then.
     public void write(EncodedCommand command, Consumer<Result<R>> done) {
+        if (!command.freesSpace() && batcher.isShortOfMemory()) {
+            done.accept(
+                    new Result.Rejected<>(
+                            ProposalOutcome.Reason.OVERLOADED,
+                            "Write rejected: the memory for pending writes is full; retry."));
+            return;
+        }
         batcher.submit(command.level(), command.bytes(), command.freesSpace(), unwrapping(done));
     }
 

@@ -8,8 +8,8 @@ import io.mainstay.kernel.group.StateMachine;
 
 import java.util.zip.CRC32C;
 
-/// Base class for a state machine whose whole state is written as a sequence of fields, in one
-/// snapshot version. It derives the snapshot and the digest from [#write].
+/// Base class for a state machine whose whole state is written as a sequence of fields. It derives
+/// the snapshot and the digest from [#write]. A later snapshot version may only append fields.
 ///
 /// @param <C> the command type
 /// @param <R> the reply type
@@ -36,7 +36,7 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
     @Override
     public final void restore(int version, StoredInput section) {
         Check.that(
-                version == SNAPSHOT_VERSION,
+                version >= SNAPSHOT_VERSION && version <= snapshotVersion(),
                 "%s snapshot has unsupported version %d",
                 id(),
                 version);
@@ -44,7 +44,7 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public final int snapshotVersion() {
+    public int snapshotVersion() {
         return SNAPSHOT_VERSION;
     }
 

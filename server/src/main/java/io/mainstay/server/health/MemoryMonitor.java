@@ -113,6 +113,17 @@ public final class MemoryMonitor {
                                         kind.externalName(),
                                         new MemoryUseJson(pool.usedBytes(), pool.limitBytes()));
                             }
+                            pool.parts()
+                                    .forEach(
+                                            (owner, part) -> {
+                                                if (part.usedBytes() != 0) {
+                                                    usedPools.put(
+                                                            kind.externalName() + "/" + owner,
+                                                            new MemoryUseJson(
+                                                                    part.usedBytes(),
+                                                                    part.limitBytes()));
+                                                }
+                                            });
                         });
         Runtime runtime = Runtime.getRuntime();
         return new MemoryJson(

@@ -21,6 +21,7 @@ import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.base.traffic.TrafficMonitor;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.GuardedDownloader;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -188,11 +189,13 @@ public final class ServerNode implements StartedNode {
         if (tracing != null) {
             metrics.registerTracing(tracing);
         }
-        Vertx vertx =
-                tracing == null
-                        ? HttpEventLoops.start()
-                        : HttpEventLoops.start(tracing.requestTracer());
-        parts.add(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
+        FeatureEventLoops httpLoops =
+                new FeatureEventLoops(
+                        () ->
+                                tracing == null
+                                        ? HttpEventLoops.start()
+                                        : HttpEventLoops.start(tracing.requestTracer()));
+        parts.add(httpLoops);
         ResourceAlarm alarm =
                 new ResourceAlarm(
                         core.journal()::isFull,
@@ -293,12 +296,12 @@ public final class ServerNode implements StartedNode {
                 new PeerNodeStatsService(
                         core, config.nodeId(), config.values().number("amqp.max-connections")));
         services.register(NodeBackup.class, backupWriter);
-        services.register(Vertx.class, vertx);
+        services.register(FeatureEventLoops.class, httpLoops);
         ClusterTrafficCollector.start(
                 services,
                 core.cluster().name(),
                 new TrafficMonitor(core.platform().clock(), core.platform().memory(), metrics));
-        registerOutboundServices(config, core, vertx);
+        registerOutboundServices(config, core, httpLoops.of(FeatureEventLoops.Feature.ADMIN));
         heads.start(
                 config.modules().heads(),
                 new HeadContext(

@@ -308,7 +308,7 @@ final class MachineCatalog {
                                     MqttMachine::new,
                                     MqttCommand.class,
                                     MqttCommandCodec::encode,
-                                    _ -> MqttCommandCodec.LEVEL)
+                                    MqttCommandCodec::levelOf)
                             .withExamples(MqttExamples.COMMANDS),
                     GoldenMachine.of(
                             GroupSettingsMachine::new,

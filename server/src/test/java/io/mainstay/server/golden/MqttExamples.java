@@ -71,7 +71,25 @@ final class MqttExamples {
                                                                     new SessionChange.FromQueue(
                                                                             1, 2, 3)))))
                                     .map(change -> new MqttCommand.Operation(1, change))
-                                    .toList()));
+                                    .toList()),
+                    new MqttCommand.Batch(
+                            1,
+                            7,
+                            3,
+                            1 << 20,
+                            List.of(
+                                    new MqttCommand.Operation(
+                                            1,
+                                            new SessionChange.Stage(
+                                                    List.of(
+                                                            new SessionChange.Outgoing(
+                                                                    new StagedDelivery(
+                                                                            40_001,
+                                                                            MESSAGE,
+                                                                            List.of(5)),
+                                                                    new SessionChange.FromQueue(
+                                                                            1, 2, 4))),
+                                                    true)))));
 
     private MqttExamples() {}
 }

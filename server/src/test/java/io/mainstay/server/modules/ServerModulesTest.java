@@ -3,6 +3,7 @@ package io.mainstay.server.modules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -10,6 +11,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.NodeConfig;
@@ -31,9 +33,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /// A module that is added to [ServerModules] is fully integrated without a change anywhere else.
 @Timeout(600)
@@ -85,6 +89,61 @@ class ServerModulesTest {
         }
         try (ServerNode node = ServerNode.start(config)) {
             assertThat(visit(node)).isEqualTo("good day 3");
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void blockedEventLoopsOfOtherFeaturesDoNotDelayEureka() throws Exception {
+        CompletableFuture<FeatureEventLoops> loops = new CompletableFuture<>();
+        HeadFactory observer =
+                new HeadFactory() {
+                    @Override
+                    public List<HeadPort> ports() {
+                        return List.of(new HeadPort("observer", 4712, "nothing"));
+                    }
+
+                    @Override
+                    public boolean isEnabled(SettingValues values) {
+                        return false;
+                    }
+
+                    @Override
+                    public void prepare(HeadContext context) {
+                        loops.complete(context.services().get(FeatureEventLoops.class));
+                    }
+
+                    @Override
+                    public Head start(HeadContext context) {
+                        throw new AssertionError("the head is disabled");
+                    }
+                };
+        Map<String, String> flags = otherHeadsDisabled();
+        flags.putAll(Map.of("eureka.enabled", "true", "eureka.port", "0"));
+        SettingsCatalog catalog = SettingsCatalog.of(ServerModules.MAINSTAY.with(observer));
+        CompletableFuture<Void> unblock = new CompletableFuture<>();
+        try (ServerNode node =
+                ServerNode.start(ConfigLoader.load(catalog, null, flags, Map.of()))) {
+            try {
+                for (var feature :
+                        EnumSet.complementOf(EnumSet.of(FeatureEventLoops.Feature.EUREKA))) {
+                    CompletableFuture<Void> blocked = new CompletableFuture<>();
+                    loops.get()
+                            .of(feature)
+                            .runOnContext(
+                                    _ -> {
+                                        blocked.complete(null);
+                                        unblock.join();
+                                    });
+                    blocked.get();
+                }
+                URI apps = URI.create(node.addresses().get("eureka")).resolve("/eureka/apps");
+                try (var body = apps.toURL().openStream()) {
+                    assertThat(body).asString(StandardCharsets.UTF_8).contains("applications");
+                }
+            } finally {
+                unblock.complete(null);
+            }
         }
     }
 

@@ -26,7 +26,7 @@ public sealed interface LockOutcome {
         OTHER_SIZE,
         /// A name, a permit count or the data is invalid.
         BAD_REQUEST,
-        /// There are too many locks or counters, or too many holders and waiters of this lock.
+        /// There are too many locks or counters for their limit or the memory, or too many holders and waiters of this lock.
         TOO_MANY,
         /// The namespace has as many locks as its quota allows.
         QUOTA_EXCEEDED,

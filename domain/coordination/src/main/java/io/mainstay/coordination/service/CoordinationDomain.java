@@ -172,7 +172,11 @@ public final class CoordinationDomain implements Domain {
                         .map(tree -> tree.machine)
                         .toArray(CoordinationMachine[]::new);
         memory.configure(values.number(MAX_TREE));
-        memory.measureWith(() -> heapBytes(machines));
+        memory.measureWith(() -> sum(machines, CoordinationMachine::heapBytes));
+        context.platform()
+                .memory()
+                .store(StoreKind.LOCKS)
+                .measureWith(() -> sum(machines, CoordinationMachine::lockBytes));
         for (TreeRuntime tree : trees.values()) {
             tree.start(
                     context.platform(),
@@ -204,10 +208,11 @@ public final class CoordinationDomain implements Domain {
     }
 
     /// Uses a plain loop, because every write that grows a store calls this.
-    private static long heapBytes(CoordinationMachine[] machines) {
+    private static long sum(
+            CoordinationMachine[] machines, ToLongFunction<CoordinationMachine> size) {
         long bytes = 0;
         for (CoordinationMachine machine : machines) {
-            bytes += machine.heapBytes();
+            bytes += size.applyAsLong(machine);
         }
         return bytes;
     }

@@ -3,6 +3,7 @@ package io.mainstay.coordination.service;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
@@ -137,7 +138,7 @@ public final class CoordinationService implements Coordination {
                         memory,
                         platform.memory().pool(PoolKind.ZNODE_WRITES),
                         platform.clock());
-        this.locks = new DistributedLockService(this::submit, machine, state, platform.clock());
+        this.locks = new DistributedLockService(withAdmission(), machine, state, platform.clock());
         // Ids are shared by all namespaces, so no quota applies to their counters.
         this.ids =
                 new IdAllocatorService(
@@ -145,7 +146,7 @@ public final class CoordinationService implements Coordination {
                                 this::submitShared, machine, state, platform.clock()),
                         platform.clock(),
                         platform.random());
-        this.filters = new BloomFilterService(this::submit, state);
+        this.filters = new BloomFilterService(withAdmission(), state);
         this.caches = new SharedCacheService(this, platform.clock(), platform.random());
         this.sweeper = new ZnodeSweeper(state, group, this::proposeAsLeader);
         this.sessionTracker =
@@ -177,8 +178,8 @@ public final class CoordinationService implements Coordination {
         this.watches = base.watches.in(namespace);
         this.scope = base.scope.in(namespace);
         this.writes = base.writes.in(scope, watches);
-        this.locks = new DistributedLockService(this::submit, machine, state, platform.clock());
-        this.filters = new BloomFilterService(this::submit, state);
+        this.locks = new DistributedLockService(withAdmission(), machine, state, platform.clock());
+        this.filters = new BloomFilterService(withAdmission(), state);
         this.caches = new SharedCacheService(this, platform.clock(), platform.random());
         this.sweeper = new ZnodeSweeper(state, group, this::proposeAsLeader);
     }
@@ -277,6 +278,10 @@ public final class CoordinationService implements Coordination {
                 CoordinationCommandCodec.levelOf(scoped),
                 CoordinationCommandCodec.encode(scoped),
                 done);
+    }
+
+    private LockAdmission withAdmission() {
+        return new LockAdmission(platform.memory().store(StoreKind.LOCKS), state, this::submit);
     }
 
     private void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {

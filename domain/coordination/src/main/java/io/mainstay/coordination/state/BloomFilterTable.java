@@ -30,6 +30,7 @@ final class BloomFilterTable {
 
     private final ConcurrentSkipListMap<String, Filter> filters = new ConcurrentSkipListMap<>();
     private long bytes;
+    private long heapBytes;
 
     /// @param addCount the total number of additions
     private record Filter(AtomicLongArray words, AtomicLong addCount) {
@@ -69,8 +70,7 @@ final class BloomFilterTable {
     @Nullable Long add(String name, int expected, long[] hashes) {
         Filter filter = filters.get(name);
         if (filter == null) {
-            int capacity = Math.clamp(expected, 1, BloomFilters.MAX_EXPECTED_KEYS);
-            int words = capacity * BITS_PER_KEY / Long.SIZE + 1;
+            int words = wordsFor(expected);
             if (!LockRequest.isValidName(name)
                     || filters.size() >= MAX_FILTERS
                     || bytes + words * Long.BYTES > MAX_TOTAL_BYTES) {
@@ -84,7 +84,24 @@ final class BloomFilterTable {
         return filter.addCount.addAndGet(hashes.length);
     }
 
+    static int wordsFor(int expectedKeys) {
+        return Math.clamp(expectedKeys, 1, BloomFilters.MAX_EXPECTED_KEYS)
+                        * BITS_PER_KEY
+                        / Long.SIZE
+                + 1;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /// Callable from any thread.
+    boolean contains(String name) {
+        return filters.containsKey(name);
+    }
+
     private Filter put(String name, Filter filter) {
+        heapBytes += LockSizes.ofFilterWithWords(name, filter.words.length());
         filters.put(name, filter);
         bytes += (long) filter.words.length() * Long.BYTES;
         return filter;
@@ -93,6 +110,7 @@ final class BloomFilterTable {
     boolean remove(String name) {
         Filter removed = filters.remove(name);
         if (removed != null) {
+            heapBytes -= LockSizes.ofFilterWithWords(name, removed.words.length());
             bytes -= (long) removed.words.length() * Long.BYTES;
         }
         return removed != null;
@@ -142,6 +160,7 @@ final class BloomFilterTable {
     void clear() {
         filters.clear();
         bytes = 0;
+        heapBytes = 0;
     }
 
     /// Returns a digest that is equal on every replica.

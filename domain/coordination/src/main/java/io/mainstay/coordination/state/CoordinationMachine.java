@@ -96,6 +96,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     private final AtomicLong publishedZnodes = new AtomicLong(ZnodeTree.SYSTEM_ZNODES);
     private final AtomicLong publishedDataBytes = new AtomicLong();
     private final AtomicLong publishedHeapBytes = new AtomicLong();
+    private final AtomicLong publishedLockBytes = new AtomicLong();
 
     /// @param listener receives every published tree
     public CoordinationMachine(TreeListener listener) {
@@ -467,6 +468,11 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return publishedHeapBytes.get();
     }
 
+    /// Like [#heapBytes], for locks, counters and Bloom filters.
+    public long lockBytes() {
+        return publishedLockBytes.get();
+    }
+
     /// Returns the session, or `null` if it does not exist.
     public @Nullable SessionView session(long id) {
         return publishedSessions.get(id);
@@ -511,6 +517,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         publishedZnodes.addAndGet(state.tree.count() - before.count());
         publishedDataBytes.addAndGet(state.tree.dataBytes() - before.dataBytes());
         publishedHeapBytes.addAndGet(state.tree.heapBytes() - before.heapBytes());
+        publishedLockBytes.addAndGet(state.takeLockGrowth());
         state.publish();
     }
 

@@ -41,9 +41,14 @@ final class DistributedLockTable {
 
     private final TreeSet<String> changedLocks = new TreeSet<>();
     private final TreeSet<String> changedCounters = new TreeSet<>();
+    private long heapBytes;
 
     @Nullable LockView lock(String name) {
         return locks.get(name);
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     long counter(String name) {
@@ -89,6 +94,7 @@ final class DistributedLockTable {
         LockView next = grant(lock, queue, token);
         boolean granted = next.findHolder(request.session(), request.holder()) != null;
         if (granted || mayWait) {
+            heapBytes += LockSizes.of(lock, queue.getLast());
             put(next);
             indexSession(request.session(), request.name());
         }
@@ -184,6 +190,11 @@ final class DistributedLockTable {
     }
 
     private void removeHolders(LockView lock, HolderPredicate removed, long token) {
+        heapBytes -=
+                Stream.concat(lock.held().stream(), lock.waiting().stream())
+                        .filter(removed::matches)
+                        .mapToLong(entry -> LockSizes.of(lock, entry))
+                        .sum();
         List<Holder> held = lock.held().stream().filter(entry -> !removed.matches(entry)).toList();
         List<Holder> waiting =
                 lock.waiting().stream().filter(entry -> !removed.matches(entry)).toList();
@@ -229,9 +240,9 @@ final class DistributedLockTable {
 
     private void put(LockView lock) {
         if (lock.held().isEmpty() && lock.waiting().isEmpty()) {
-            locks.remove(lock.name());
-        } else {
-            locks.put(lock.name(), lock);
+            heapBytes -= locks.remove(lock.name()) == null ? 0 : LockSizes.ofLock(lock.name());
+        } else if (locks.put(lock.name(), lock) == null) {
+            heapBytes += LockSizes.ofLock(lock.name());
         }
         changedLocks.add(lock.name());
     }
@@ -268,9 +279,9 @@ final class DistributedLockTable {
             return null;
         }
         if (newValue == 0) {
-            counters.remove(name);
-        } else {
-            counters.put(name, newValue);
+            heapBytes -= counters.remove(name) == null ? 0 : LockSizes.ofCounter(name);
+        } else if (counters.put(name, newValue) == null) {
+            heapBytes += LockSizes.ofCounter(name);
         }
         changedCounters.add(name);
         return newValue;
@@ -319,7 +330,12 @@ final class DistributedLockTable {
             long lastChangeToken = in.number();
             List<Holder> held = readHoldings(in);
             List<Holder> waiting = readHoldings(in);
-            put(new LockView(name, totalPermits, held, waiting, lastChangeToken));
+            LockView lock = new LockView(name, totalPermits, held, waiting, lastChangeToken);
+            put(lock);
+            heapBytes +=
+                    Stream.concat(held.stream(), waiting.stream())
+                            .mapToLong(entry -> LockSizes.of(lock, entry))
+                            .sum();
             held.forEach(entry -> indexSession(entry.session(), name));
             waiting.forEach(entry -> indexSession(entry.session(), name));
         }
@@ -347,6 +363,7 @@ final class DistributedLockTable {
         locks.clear();
         counters.clear();
         bySession.clear();
+        heapBytes = 0;
     }
 
     /// Returns a digest that is equal on every replica.

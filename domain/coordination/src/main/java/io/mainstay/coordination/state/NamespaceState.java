@@ -47,6 +47,7 @@ public final class NamespaceState {
     private List<TreeChange> unpublished = new ArrayList<>();
     private boolean restored = true;
     private int ephemeralCount;
+    private long countedLockBytes;
     private ZnodeTree publishedTree = tree;
     private volatile int publishedEphemeralCount;
     private volatile boolean publishedHasExpirable;
@@ -121,6 +122,18 @@ public final class NamespaceState {
     /// Returns whether a key with this hash may have been added. Callable from any thread.
     public boolean mightContain(String filter, long hash) {
         return filters.mightContain(filter, hash);
+    }
+
+    /// Callable from any thread.
+    public boolean hasFilter(String name) {
+        return filters.contains(name);
+    }
+
+    /// Returns the change of the heap of locks, counters and Bloom filters since the last call.
+    long takeLockGrowth() {
+        long before = countedLockBytes;
+        countedLockBytes = locks.heapBytes() + filters.heapBytes();
+        return countedLockBytes - before;
     }
 
     /// Returns the number of additions per Bloom filter. Callable from any thread.

@@ -1,6 +1,7 @@
 package io.mainstay.gateway.service;
 
-import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.GatewayOutcome.Done;
@@ -56,6 +57,8 @@ public final class GatewayService implements Gateway {
 
     private final GatewayMachine machine;
     private final CommandWriter<GatewayOutcome> commands;
+    private final StoreMemory memory;
+    private volatile long heapBytes;
     private final Threads threads;
     private final RouteMetrics total = new RouteMetrics();
     private final Map<String, RouteMetrics> metrics = new ConcurrentHashMap<>();
@@ -71,6 +74,7 @@ public final class GatewayService implements Gateway {
     private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
         this.machine = machine;
         this.threads = threads;
+        this.memory = meta.memory().store(StoreKind.ROUTES);
         this.commands = new CommandWriter<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES);
         this.router = buildRouter(PlanVersion.INITIAL, emptyRouter());
     }
@@ -78,6 +82,7 @@ public final class GatewayService implements Gateway {
     /// @param meta the raft group that runs `machine`
     static GatewayService open(Threads threads, RaftGroup meta, GatewayMachine machine) {
         GatewayService service = new GatewayService(threads, meta, machine);
+        service.memory.measureWith(() -> service.heapBytes);
         PlanVersion current = machine.versions().getLast();
         service.router = service.buildRouter(current, service.router);
         service.activeRevision = current.revision();
@@ -97,6 +102,7 @@ public final class GatewayService implements Gateway {
     /// Builds the router for a version. An older release may not understand the plan, and then
     /// keeps the previous router.
     private Router buildRouter(PlanVersion version, Router previous) {
+        heapBytes = PlanAdmission.heapBytes(machine.versions());
         RouterBuilder.Result result =
                 RouterBuilder.load(version.plan(), version.revision(), this::metricsFor);
         Router ready = result.router();
@@ -219,8 +225,7 @@ public final class GatewayService implements Gateway {
                 "routes",
                 () -> {
                     String tooLarge =
-                            PlanAdmission.check(
-                                    plan, machine.versions(), HeapLimit.GATEWAY_ROUTES.value());
+                            PlanAdmission.check(plan, machine.versions(), memory.limitBytes());
                     if (!tooLarge.isEmpty()) {
                         future.complete(Rejected.of(Reason.LIMIT, tooLarge));
                         return;

@@ -34,19 +34,14 @@ final class PlanAdmission {
     ///
     /// @param versions the stored versions, with the current one last
     static String check(RoutePlan plan, List<PlanVersion> versions, long maxBytes) {
-        long builtBytes =
-                BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES;
-        long added =
-                bytes(plan.settings())
-                        + bytes(plan.defaultFilters())
-                        + plan.routes().size() * builtBytes;
+        long added = bytes(plan.settings()) + bytes(plan.defaultFilters()) + builtBytes(plan);
         Set<RouteDefinition> current = new HashSet<>(versions.getLast().plan().routes());
         for (RouteDefinition route : plan.routes()) {
             added += current.contains(route) ? 0 : bytes(route);
         }
         long stored = storedBytes(versions);
         if (added > SMALL_BYTES && added + stored > maxBytes) {
-            return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB (half of the heap). Increase the heap on every node"
+            return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB  (their share of memory.state-bytes). Increase the heap on every node"
                     .formatted(added >> 20, versions.size(), stored >> 20, maxBytes >> 20);
         }
         int planBytes = GatewayCommandCodec.planBytes(plan);
@@ -54,6 +49,16 @@ final class PlanAdmission {
                 ? ""
                 : "Routes too large: they take %,d bytes, allowed: less than %,d"
                         .formatted(planBytes, GatewayLimits.MAX_PLAN_BYTES);
+    }
+
+    /// Estimates the heap of the stored versions and the compiled routes of the last one.
+    static long heapBytes(List<PlanVersion> versions) {
+        return storedBytes(versions) + builtBytes(versions.getLast().plan()) / 2;
+    }
+
+    private static long builtBytes(RoutePlan plan) {
+        return plan.routes().size()
+                * (BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES);
     }
 
     /// Versions share the routes that did not change between them.

@@ -15,6 +15,16 @@ public enum MessagingProtocol {
         this.marker = marker;
     }
 
+    /// Returns the name that the connections and the memory of this protocol's ports are counted under.
+    public String family() {
+        return switch (this) {
+            case AMQP091, AMQP10 -> "amqp";
+            case OPENWIRE -> "openwire";
+            case STOMP -> "stomp";
+            case MQTT311, MQTT50 -> "mqtt";
+        };
+    }
+
     /// @param description as a connection is listed, such as `Web STOMP 1.2`
     public static MessagingProtocol of(String description) {
         for (MessagingProtocol protocol : values()) {

@@ -18,6 +18,12 @@ public interface Topology {
     /// anyway. Completes on a messaging thread, like [#change].
     CompletableFuture<Void> awaitLatest();
 
+    /// Runs the task, on any thread, once [#view()] includes every change that this node's replica of
+    /// `meta` has applied. A read of `meta` alone does not ensure that.
+    default void whenVisible(Runnable task) {
+        task.run();
+    }
+
     /// Deletes the exclusive queues of a closed connection; costs nothing if it had none. Call it
     /// once, after the connection's last [#change]. A failed deletion is retried when the next
     /// connection closes, or at the next start.

@@ -1,7 +1,6 @@
 package io.mainstay.messaging.client;
 
 import io.mainstay.common.memory.MemoryAccount;
-import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.ProtocolCounters;
@@ -37,8 +36,7 @@ public final class BrokerClient {
     final ClientTransport transport;
     private final ProtocolCounters counters;
 
-    /// The large deliveries that the socket has not accepted yet. A [ConnectionWindow] cannot limit
-    /// them, because it admits one message of any size.
+    /// The large deliveries that the socket has not accepted yet; see [LargeDeliveryWindow].
     final MemoryAccount largeDeliveries;
 
     /// Replaced on each change, because management threads read it.
@@ -72,8 +70,7 @@ public final class BrokerClient {
         this.transport = transport;
         this.counters = services.messaging().traffic().of(transport.protocol());
         this.largeDeliveries =
-                new MemoryAccount(
-                        services.quotas().pool(PoolKind.QUEUE_DELIVERIES), this::onWindowOpened);
+                services.quotas().newDeliveryAccount(transport.protocol(), this::onWindowOpened);
         this.core =
                 new MessagingClient<>(
                         services,
@@ -173,7 +170,8 @@ public final class BrokerClient {
     public ClientTransaction begin() throws ClientException {
         checkOpen();
         if (transactions == null) {
-            transactions = new ClientTransaction.Budget(core.services().quotas());
+            transactions =
+                    new ClientTransaction.Budget(core.services().quotas(), transport.protocol());
         }
         if (transactions.open.size() >= MAX_TRANSACTIONS) {
             throw new ClientException(
@@ -251,7 +249,7 @@ public final class BrokerClient {
         int properties = message.storedProperties().remaining();
         core.window().add(properties);
         unwrittenBytes += ConnectionWindow.cost(message.bodyBytes()) + properties;
-        if (isLargeDelivery(message.bodyBytes())) {
+        if (LargeDeliveryWindow.isLarge(message.bodyBytes())) {
             largeOutputBytes += message.bodyBytes();
         }
     }
@@ -280,10 +278,6 @@ public final class BrokerClient {
             limitOutputToShare();
             core.window().onWritten(cost);
         }
-    }
-
-    static boolean isLargeDelivery(int bodyBytes) {
-        return bodyBytes > 64 << 10;
     }
 
     /// Returns the size of the deliveries that this connection may buffer if all others do the same.

@@ -39,12 +39,9 @@ public final class ClientConsumer {
         }
     }
 
-    /// Adds the listener's pauses and the limit on large deliveries to the connection's window.
+    /// Adds the listener's pauses to the connection's window.
     private final class PausableWindow implements DeliveryWindow {
         private final DeliveryWindow shared;
-
-        /// Whether the last message was small. If not, the queue reads nothing ahead while large deliveries are paused, because they would fill the heap instead.
-        private volatile boolean expectsSmall;
 
         PausableWindow(DeliveryWindow shared) {
             this.shared = shared;
@@ -52,38 +49,16 @@ public final class ClientConsumer {
 
         @Override
         public boolean tryAcquire(int bytes) {
-            if (listener.isPaused()) {
-                return false;
-            }
-            boolean small = !BrokerClient.isLargeDelivery(bytes);
-            if (expectsSmall != small) {
-                expectsSmall = small;
-            }
-            if (small) {
-                return shared.tryAcquire(bytes);
-            }
-            if (!shared.hasCapacity() || !client.largeDeliveries.addOrWait(bytes)) {
-                return false;
-            }
-            boolean acquired = shared.tryAcquire(bytes);
-            if (!acquired) {
-                client.largeDeliveries.release(bytes);
-            }
-            return acquired;
+            return !listener.isPaused() && shared.tryAcquire(bytes);
         }
 
         @Override
         public boolean hasCapacity() {
-            return !listener.isPaused()
-                    && shared.hasCapacity()
-                    && (expectsSmall || client.largeDeliveries.hasRoomOrWait());
+            return !listener.isPaused() && shared.hasCapacity();
         }
 
         @Override
         public void release(int bytes) {
-            if (BrokerClient.isLargeDelivery(bytes)) {
-                client.largeDeliveries.release(bytes);
-            }
             shared.release(bytes);
         }
     }
@@ -125,7 +100,10 @@ public final class ClientConsumer {
                 client.session()
                         .consume(
                                 queue,
-                                spec.withWindow(new PausableWindow(window)),
+                                spec.withWindow(
+                                        new PausableWindow(
+                                                new LargeDeliveryWindow(
+                                                        window, client.largeDeliveries))),
                                 new QueueEvents());
         return subscribed;
     }

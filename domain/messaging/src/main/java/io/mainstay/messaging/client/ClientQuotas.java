@@ -1,9 +1,11 @@
 package io.mainstay.messaging.client;
 
 import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
@@ -126,13 +128,27 @@ public final class ClientQuotas {
                 ConnectionWindow.MAX_BYTES);
     }
 
-    public boolean areLargeDeliveriesPaused() {
-        return pool(PoolKind.QUEUE_DELIVERIES).isFull();
+    /// @param protocol see [MessagingProtocol#family]
+    public boolean areLargeDeliveriesPaused(String protocol) {
+        return pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol).isFull();
+    }
+
+    /// Opens the account for a connection's [large deliveries][LargeDeliveryWindow].
+    public MemoryAccount newDeliveryAccount(MessagingProtocol protocol, Runnable onRoom) {
+        return new MemoryAccount(pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol.family()), onRoom);
+    }
+
+    /// Opens the account for a connection's open transactions.
+    public LargeBufferAccount newTransactionAccount(MessagingProtocol protocol) {
+        return new LargeBufferAccount(
+                pool(PoolKind.QUEUE_TRANSACTIONS).partOf(protocol.family()),
+                "the open transactions");
     }
 
     /// Opens the account for a connection's incomplete or blocked input.
-    public LargeBufferAccount newInputAccount() {
-        return new LargeBufferAccount(pool(PoolKind.QUEUE_INPUT), "the large incoming messages");
+    public LargeBufferAccount newInputAccount(String protocol) {
+        return new LargeBufferAccount(
+                pool(PoolKind.QUEUE_INPUT).partOf(protocol), "the large incoming messages");
     }
 
     public int maxConnections() {

@@ -1,8 +1,8 @@
 package io.mainstay.messaging.client;
 
-import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.MessageSpan;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
@@ -31,10 +31,8 @@ public final class ClientTransaction {
         private long bytes;
         private final LargeBufferAccount memory;
 
-        Budget(ClientQuotas quotas) {
-            memory =
-                    new LargeBufferAccount(
-                            quotas.pool(PoolKind.QUEUE_TRANSACTIONS), "the open transactions");
+        Budget(ClientQuotas quotas, MessagingProtocol protocol) {
+            memory = quotas.newTransactionAccount(protocol);
         }
     }
 

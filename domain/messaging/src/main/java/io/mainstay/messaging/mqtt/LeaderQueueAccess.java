@@ -60,7 +60,10 @@ public final class LeaderQueueAccess implements MqttQueues {
     @Override
     public void awaitTopology(Consumer<Boolean> done) {
         meta.awaitReadable(
-                () -> thread.execute(() -> done.accept(true)),
+                () ->
+                        messaging
+                                .topology()
+                                .whenVisible(() -> thread.execute(() -> done.accept(true))),
                 _ -> thread.execute(() -> done.accept(false)));
     }
 

@@ -3,12 +3,16 @@ package io.mainstay.messaging.mqtt;
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.client.ClientConsumer;
+import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.PendingDelivery.State;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
+import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +43,9 @@ public final class MqttSender {
     private int stagedBytes;
     private int heldFanoutBytes;
     private long stagedCount;
+    private @Nullable ReplayMemory replayMemory;
+
+    /// Whether a message is being staged, or read from the log.
     private boolean isStaging;
 
     /// The remaining [#SINGLES_AFTER_REFUSAL].
@@ -56,11 +63,9 @@ public final class MqttSender {
         return !live.isEmpty();
     }
 
-    /// @param isReadable false to complete the delivery without its message
-    void restore(StagedDelivery staged, boolean isReadable) {
-        PendingDelivery delivery = new PendingDelivery(staged.message(), staged.identifiers());
-        delivery.message = isReadable ? staged.message() : null;
-        delivery.packetId = staged.packetId();
+    void restore(StagedDelivery staged) {
+        PendingDelivery delivery = new PendingDelivery(staged);
+        setRestoredMessage(delivery, staged.message());
         delivery.isStaged = true;
         delivery.isDuplicate = true;
         stagedBytes += delivery.weight;
@@ -68,13 +73,25 @@ public final class MqttSender {
         restored.add(delivery);
     }
 
+    /// A message that the user may no longer read is completed without being sent.
+    private void setRestoredMessage(
+            PendingDelivery delivery, @Nullable MqttApplicationMessage message) {
+        delivery.message = session.subscriptions().isReadable(message) ? message : null;
+    }
+
     void startReplay(StoredSubscription subscription) {
         cancelReplay(subscription.filter());
-        replays.add(new RetainedReplay(session, subscription));
+        replays.add(new RetainedReplay(session, this, subscription));
     }
 
     void cancelReplay(String filter) {
-        replays.removeIf(replay -> replay.filter().equals(filter));
+        if (replays.removeIf(replay -> replay.filter().equals(filter)) && !isStaging) {
+            releaseReplayMemory();
+        }
+    }
+
+    boolean isReplaying(RetainedReplay replay) {
+        return replays.contains(replay);
     }
 
     void cancelWaiting(ClientConsumer consumer) {
@@ -115,6 +132,61 @@ public final class MqttSender {
     /// Call it after the fan-out has stopped.
     void close() {
         countHeld(-heldFanoutBytes);
+        if (replayMemory != null) {
+            replayMemory.close();
+        }
+    }
+
+    /// Takes the memory for a large retained message, if the client can receive it at once.
+    boolean tryHoldRetained(int qos, int weight) {
+        boolean fitsWindow =
+                qos == 0
+                        || (inFlight < window()
+                                && (stagedBytes == 0
+                                        || (singlesLeft == 0
+                                                && stagedBytes + weight <= MAX_STAGED_BYTES)));
+        if (fitsWindow && session.transport.isWritable()) {
+            return tryHold(weight);
+        }
+        releaseReplayMemory();
+        return false;
+    }
+
+    private boolean tryHold(int bytes) {
+        if (session.isClosing()) {
+            return false;
+        }
+        if (replayMemory == null) {
+            replayMemory = new ReplayMemory(session.service.memory, session.transport);
+        }
+        return replayMemory.tryHold(bytes);
+    }
+
+    void releaseReplayMemory() {
+        if (replayMemory != null) {
+            replayMemory.release();
+        }
+    }
+
+    private void readRestored(PendingDelivery delivery, LoggedMessage location) {
+        if (location.bytes() > ReplayMemory.ALLOWANCE_BYTES && !tryHold(location.bytes())) {
+            return;
+        }
+        isStaging = true;
+        var _ =
+                session.<MqttApplicationMessage>read(
+                                done -> session.service.store.readStaged(location, done))
+                        .whenComplete(
+                                (message, failure) -> {
+                                    if (failure != null) {
+                                        session.transport.fail(ClientException.of(failure));
+                                    } else if (!session.isClosing()) {
+                                        delivery.location = null;
+                                        setRestoredMessage(delivery, message);
+                                        sendOrDrop(restored.remove());
+                                        endStaging();
+                                    }
+                                });
     }
 
     void sendWaiting() {
@@ -122,6 +194,10 @@ public final class MqttSender {
             ArrayDeque<PendingDelivery> queue = currentQueue();
             PendingDelivery next = queue.peek();
             if (next == null || (next.qos > 0 && inFlight >= window())) {
+                return;
+            }
+            if (next.location instanceof LoggedMessage location) {
+                readRestored(next, location);
                 return;
             }
             if (next.needsStaging() && isDeliverable(next)) {
@@ -159,6 +235,9 @@ public final class MqttSender {
     }
 
     private void sendOrDrop(PendingDelivery delivery) {
+        if (delivery.weight > ReplayMemory.ALLOWANCE_BYTES) {
+            releaseReplayMemory();
+        }
         MqttApplicationMessage message = delivery.message;
         if (message != null && !delivery.needsStaging() && isDeliverable(delivery)) {
             send(delivery, message);
@@ -230,9 +309,12 @@ public final class MqttSender {
         }
         if (!batch.isEmpty()) {
             isStaging = true;
-            session.write(
-                    new SessionChange.Stage(outgoing), result -> onStaged(queue, batch, result));
+            session.write(stageChange(outgoing), result -> onStaged(queue, batch, result));
         }
+    }
+
+    private SessionChange stageChange(List<SessionChange.Outgoing> outgoing) {
+        return new SessionChange.Stage(outgoing, session.service.stagesInLog.getAsBoolean());
     }
 
     private void onStaged(
@@ -240,8 +322,9 @@ public final class MqttSender {
         singlesLeft = result.isOk() ? Math.max(0, singlesLeft - 1) : SINGLES_AFTER_REFUSAL;
         if (!result.isOk()) {
             batch.forEach(delivery -> byPacketId.remove(delivery.packetId));
+            releaseReplayMemory();
             if (batch.getFirst().weight > SessionChange.Stage.ALLOWANCE_BYTES) {
-                session.awaitRoom(new SessionChange.Stage(List.of()), this::endStaging);
+                session.awaitRoom(stageChange(List.of()), this::endStaging);
             } else {
                 session.transport.executeAfter(MqttSession.RETRY_MS, this::endStaging);
             }

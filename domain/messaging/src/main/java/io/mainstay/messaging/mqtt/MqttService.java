@@ -3,6 +3,8 @@ package io.mainstay.messaging.mqtt;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
@@ -11,6 +13,7 @@ import io.mainstay.platform.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
 
@@ -30,13 +33,21 @@ public final class MqttService {
     /// The QoS 0 messages that wait for a SUBACK or behind retained messages.
     final MemoryPool heldFanout;
 
+    final MemoryTree memory;
+
+    /// Whether the cluster's format level lets staged messages stay in the log.
+    final BooleanSupplier stagesInLog;
+
     public MqttService(
             MqttStore store,
             TopicFanout fanout,
             Clock clock,
             long maxExpirySeconds,
-            MemoryPool heldFanout) {
-        this.heldFanout = heldFanout;
+            MemoryTree memory,
+            BooleanSupplier stagesInLog) {
+        this.heldFanout = memory.pool(PoolKind.MQTT_FANOUT);
+        this.memory = memory;
+        this.stagesInLog = stagesInLog;
         this.store = store;
         this.fanout = fanout;
         this.clock = clock;

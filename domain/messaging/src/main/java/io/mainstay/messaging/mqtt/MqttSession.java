@@ -209,7 +209,7 @@ public final class MqttSession {
         return sender;
     }
 
-    private MqttSubscriptions subscriptions() {
+    MqttSubscriptions subscriptions() {
         if (subscriptions == null) {
             subscriptions = new MqttSubscriptions(this);
         }

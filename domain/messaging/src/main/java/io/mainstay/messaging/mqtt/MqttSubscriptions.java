@@ -76,8 +76,7 @@ final class MqttSubscriptions implements FanoutListener {
                 steps.add(bind(subscription));
             }
         }
-        contents.staged()
-                .forEach(staged -> session.sender().restore(staged, isReadable(staged.message())));
+        contents.staged().forEach(staged -> session.sender().restore(staged));
         if (!queued.isEmpty() || sessionQueue().exists()) {
             steps.add(sessionQueue().restore(queued, contents.lastId()));
         }
@@ -356,7 +355,7 @@ final class MqttSubscriptions implements FanoutListener {
     }
 
     /// Whether a delivery of an earlier connection, which may have had more permissions, can be repeated.
-    private boolean isReadable(@Nullable MqttApplicationMessage message) {
+    boolean isReadable(@Nullable MqttApplicationMessage message) {
         try {
             if (message != null
                     && byFilter.keySet().stream()

@@ -3,7 +3,9 @@ package io.mainstay.messaging.mqtt;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.message.MqttApplicationMessage;
+import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.SessionChange;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
 
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ final class PendingDelivery {
     /// `null` once it is sent, and for a restored delivery that only needs its PUBREL.
     @Nullable MqttApplicationMessage message;
 
+    /// Set for a restored delivery until its message is read from the log.
+    @Nullable LoggedMessage location;
+
     /// `null` for a message from the fan-out, and for a restored delivery.
     SessionChange.@Nullable Source source;
 
@@ -44,11 +49,22 @@ final class PendingDelivery {
     boolean isStaged;
     State state = State.WAITING;
 
-    PendingDelivery(@Nullable MqttApplicationMessage message, List<Integer> identifiers) {
-        this.message = message;
-        this.identifiers = identifiers;
-        this.qos = message == null ? 2 : message.qos();
-        this.weight = message == null ? 0 : message.weight() + 20 * identifiers.size();
+    PendingDelivery(MqttApplicationMessage message, List<Integer> identifiers) {
+        this(new StagedDelivery(0, message, identifiers));
+    }
+
+    PendingDelivery(StagedDelivery staged) {
+        this.message = staged.message();
+        this.identifiers = staged.identifiers();
+        this.location = staged.location();
+        this.packetId = staged.packetId();
+        if (message != null) {
+            qos = message.qos();
+            weight = staged.weight();
+        } else {
+            qos = location == null ? 2 : location.qos();
+            weight = location == null ? 0 : location.bytes();
+        }
     }
 
     /// Returns the delivery for one or more matching subscriptions.

@@ -15,12 +15,19 @@ import java.util.List;
 final class RetainedReplay {
     final ArrayDeque<PendingDelivery> page = new ArrayDeque<>();
     private final MqttSession session;
+    private final MqttSender sender;
     private final StoredSubscription subscription;
     private @Nullable String after;
     private boolean isReading;
 
-    RetainedReplay(MqttSession session, StoredSubscription subscription) {
+    /// The size and QoS of the next message if it is large and was dropped for lack of room; else 0.
+    private int largeWeight;
+
+    private int largeQos;
+
+    RetainedReplay(MqttSession session, MqttSender sender, StoredSubscription subscription) {
         this.session = session;
+        this.sender = sender;
         this.subscription = subscription;
         this.after = subscription.retainedAfter();
     }
@@ -36,6 +43,9 @@ final class RetainedReplay {
     /// Reads the next page if the last one is sent.
     void refill() {
         if (isReading || after == null || !page.isEmpty()) {
+            return;
+        }
+        if (largeWeight > 0 && !sender.tryHoldRetained(largeQos, largeWeight)) {
             return;
         }
         isReading = true;
@@ -55,11 +65,30 @@ final class RetainedReplay {
 
     private void onPage(RetainedStore.Page next) {
         isReading = false;
+        largeWeight = 0;
+        if (!sender.isReplaying(this)) {
+            session.onWritable();
+            return;
+        }
+        String last = after;
         after = next.next();
         for (MqttApplicationMessage message : next.messages()) {
             PendingDelivery delivery = PendingDelivery.of(message, List.of(subscription), true);
             delivery.source = new SessionChange.FromRetained(filter());
+            // A large message ends its page. Reading it again costs less than holding it for a slow
+            // client.
+            if (delivery.weight > ReplayMemory.ALLOWANCE_BYTES
+                    && !(page.isEmpty() && sender.tryHoldRetained(delivery.qos, delivery.weight))) {
+                after = last;
+                largeWeight = delivery.weight;
+                largeQos = delivery.qos;
+                break;
+            }
             page.add(delivery);
+            last = message.topic();
+        }
+        if (page.isEmpty() || page.element().weight <= ReplayMemory.ALLOWANCE_BYTES) {
+            sender.releaseReplayMemory();
         }
         session.onWritable();
     }

@@ -138,6 +138,11 @@ final class ClusterWideTopology implements Topology {
     }
 
     @Override
+    public void whenVisible(Runnable task) {
+        local.whenVisible(task);
+    }
+
+    @Override
     public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
         return local.onConnectionClosed(owner);
     }

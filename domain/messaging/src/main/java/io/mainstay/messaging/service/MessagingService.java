@@ -87,8 +87,8 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final TrafficCounters traffic = new TrafficCounters();
     private final ClientConnectionTracker clients =
             new ClientConnectionTracker(this::topologyView, traffic);
-    private final TopologyChangeNotifier topologyNotifier =
-            new TopologyChangeNotifier(hosted, clients, traffic);
+    private final LazyWorker topologyThread;
+    private final TopologyChangeNotifier topologyNotifier;
     private final @Nullable MessageSpanFactory tracer;
     private final TopicStreamService topics;
     private final QueueStatsRegistry stats = new QueueStatsRegistry(hosted, this::topologyView);
@@ -116,6 +116,9 @@ public final class MessagingService implements Messaging, AutoCloseable {
             Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
         this.platform = platform;
         this.tracer = tracer;
+        this.topologyThread = new LazyWorker(platform.threads(), "queue-topology");
+        this.topologyNotifier =
+                new TopologyChangeNotifier(hosted, clients, traffic, topologyThread);
         this.memory = new QueueMemory(platform.memory().pool(PoolKind.QUEUE_CACHE));
         this.topics =
                 new TopicStreamService(
@@ -151,8 +154,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// Starts serving. Call it after every raft group is running and has applied the entries of
     /// earlier runs. From then on this node may gain or lose the leadership of any group.
     ///
-    /// @param registerWatcher registers a watcher that is notified on the apply thread before and
-    ///     after each new view becomes visible
+    /// @param registerWatcher registers a watcher that is notified before and after each new view becomes visible
     /// @return false if the queues of the groups that this node leads were not ready within
     ///     `timeout`
     public boolean start(
@@ -222,7 +224,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
         QueueDispatcher dispatcher = new QueueDispatcher(group, machine, context);
         TopologyReadBarrier readBarrier =
                 new TopologyReadBarrier(
-                        meta, group, router.leadershipListener(group.id(), dispatcher));
+                        meta,
+                        task -> topology().whenVisible(task),
+                        group,
+                        router.leadershipListener(group.id(), dispatcher));
         HostedQueueGroup hostedGroup =
                 new HostedQueueGroup(
                         group,
@@ -393,6 +398,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     @Override
     public void close() {
+        topologyThread.close();
         queues.close();
         ticker.close();
         stats.close();

@@ -5,11 +5,11 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
-import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
@@ -57,11 +57,13 @@ public final class MqttDomain implements Domain {
     private final ReplicatedService<MqttMachine, BatchReply> machines = MqttStore.newService();
     private final DomainContext context;
     private final LazyWorker leaderThread;
+    private final LazyWorker readerThread;
     private @Nullable MqttStore store;
 
     private MqttDomain(DomainContext context) {
         this.context = context;
         this.leaderThread = new LazyWorker(context.platform().threads(), "mqtt-leader");
+        this.readerThread = new LazyWorker(context.platform().threads(), "mqtt-reader");
     }
 
     public static DomainFactory factory() {
@@ -104,6 +106,7 @@ public final class MqttDomain implements Domain {
                         services.get(PeerRpc.class),
                         context.platform(),
                         leaderThread,
+                        readerThread,
                         new LeaderQueueAccess(
                                 services.get(Messaging.class), groups.meta(), leaderThread, clock),
                         memory::partLimitBytes);
@@ -113,7 +116,8 @@ public final class MqttDomain implements Domain {
                         services.get(TopicFanout.class),
                         clock,
                         context.settings().number(MAX_EXPIRY.key()),
-                        context.platform().memory().pool(PoolKind.MQTT_FANOUT));
+                        context.platform().memory(),
+                        () -> context.placement().placement().level() >= FormatLevel.V0_4);
         service.registerChecks(services.get(HealthChecks.class));
         services.register(MqttService.class, service);
     }
@@ -145,5 +149,6 @@ public final class MqttDomain implements Domain {
     public void close() {
         machines.close();
         leaderThread.close();
+        readerThread.close();
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /// Computes which queues each new topology view adds, changes or deletes, for the dispatchers that
 /// deliver their messages. Includes delay queues, which hold the messages of delayed exchanges.
-/// Confined to the apply thread of `meta`.
+/// Not thread-safe.
 public final class QueueDiffTracker {
 
     private final Map<String, VhostView> vhosts = new HashMap<>();

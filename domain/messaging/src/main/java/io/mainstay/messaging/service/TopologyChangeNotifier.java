@@ -11,24 +11,36 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Iterator;
 import java.util.Map;
+import java.util.concurrent.Executor;
 
 /// Notifies this node's dispatchers, client connections and counters of each new topology view.
-/// Confined to the apply thread of `meta`, unless a method says otherwise.
+/// Confined to its own thread, unless a method says otherwise, because it waits for data shards. `meta`
+/// shares its apply thread with leases and sessions, which must not.
 final class TopologyChangeNotifier implements TopologyMachine.Watcher {
 
     private final HostedQueueGroups hosted;
     private final ClientConnectionTracker clients;
     private final TrafficCounters traffic;
+    private final Executor thread;
     private final QueueDiffTracker queueTracker = new QueueDiffTracker();
 
     private volatile long revision = -1;
     private volatile @Nullable ClusterWideTopology clusterTopology;
 
     TopologyChangeNotifier(
-            HostedQueueGroups hosted, ClientConnectionTracker clients, TrafficCounters traffic) {
+            HostedQueueGroups hosted,
+            ClientConnectionTracker clients,
+            TrafficCounters traffic,
+            Executor thread) {
+        this.thread = thread;
         this.hosted = hosted;
         this.clients = clients;
         this.traffic = traffic;
+    }
+
+    @Override
+    public Executor publishingThread() {
+        return thread;
     }
 
     /// Adopts the view that exists before the first change.
@@ -78,14 +90,28 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
                 affected.group()
                         .runWithApplyPaused(
                                 () -> {
-                                    queues.onQueuesDeclared(diff.changed());
+                                    runOrFence(
+                                            affected,
+                                            () -> queues.onQueuesDeclared(diff.changed()));
                                     publishPaused(diffs, publish);
-                                    queues.onTopologyChanged(diff.changed(), diff.deletedIds());
+                                    runOrFence(
+                                            affected,
+                                            () ->
+                                                    queues.onTopologyChanged(
+                                                            diff.changed(), diff.deletedIds()));
                                 });
                 return;
             }
         }
         publish.run();
+    }
+
+    private static void runOrFence(HostedQueueGroup affected, Runnable change) {
+        try {
+            change.run();
+        } catch (RuntimeException | Error e) {
+            affected.group().fence("applying a change of the topology", e);
+        }
     }
 
     @Override

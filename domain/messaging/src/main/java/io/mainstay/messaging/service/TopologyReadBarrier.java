@@ -8,6 +8,7 @@ import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// Makes the new leader of a raft group read the latest topology before it serves the group's
 /// queues. Its local view may be older than the group's state. Without the read, it would delete a
@@ -22,6 +23,7 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     private static final int NOT_LEADER_TERM = -1;
 
     private final RaftGroup meta;
+    private final Executor whenVisible;
     private final RaftGroup group;
     private final RaftGroup.LeadershipListener delegate;
     private final List<Runnable> waiters = new ArrayList<>();
@@ -35,9 +37,15 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     /// Set when a read failed because `meta` has no leader.
     private volatile boolean retryRead;
 
+    /// @param whenVisible see [io.mainstay.messaging.api.Topology#whenVisible]
     /// @param delegate notified of leadership once the topology is up to date
-    TopologyReadBarrier(RaftGroup meta, RaftGroup group, RaftGroup.LeadershipListener delegate) {
+    TopologyReadBarrier(
+            RaftGroup meta,
+            Executor whenVisible,
+            RaftGroup group,
+            RaftGroup.LeadershipListener delegate) {
         this.meta = meta;
+        this.whenVisible = whenVisible;
         this.group = group;
         this.delegate = delegate;
     }
@@ -51,7 +59,9 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     private void readTopology() {
         int readTerm = term;
         meta.awaitReadable(
-                () -> group.execute(() -> onTopologyRead(readTerm), () -> {}),
+                () ->
+                        whenVisible.execute(
+                                () -> group.execute(() -> onTopologyRead(readTerm), () -> {})),
                 reason -> retryRead = true);
     }
 

@@ -91,6 +91,7 @@ class TopologyReadBarrierTest {
     private final TopologyReadBarrier barrier =
             new TopologyReadBarrier(
                     meta,
+                    Runnable::run,
                     queues,
                     new RaftGroup.LeadershipListener() {
                         @Override

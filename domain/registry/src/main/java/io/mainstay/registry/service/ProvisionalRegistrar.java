@@ -105,6 +105,14 @@ final class ProvisionalRegistrar {
                 && groups.group(group).timeMs() - ageMs > deletion.atMs() + IN_FLIGHT_MARGIN_MS;
     }
 
+    long heapBytes() {
+        long bytes = 0;
+        for (ProvisionalInstanceOverlay overlay : byGroup.values()) {
+            bytes += overlay.heapBytes();
+        }
+        return bytes;
+    }
+
     /// Returns the committed view of a service that has provisional instances; otherwise null.
     @Nullable ServiceInstancesView committedView(ServiceName name) {
         ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));

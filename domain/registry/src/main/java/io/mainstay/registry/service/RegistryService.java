@@ -172,7 +172,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     private long heapBytes() {
-        long bytes = views.removedBytes();
+        long bytes = views.removedBytes() + provisional.heapBytes();
         for (RegistryMachine machine : machines.values()) {
             bytes += machine.heapBytes();
         }

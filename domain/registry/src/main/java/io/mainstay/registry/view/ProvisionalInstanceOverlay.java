@@ -7,6 +7,7 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.state.AppliedChanges;
+import io.mainstay.registry.state.InstanceSize;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -38,6 +40,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     private final Function<ServiceName, ServiceInstancesView> visibleView;
     private final Predicate<AppliedChanges.Entry> isStillRenewing;
     private final Map<ServiceName, OverlaidService> services = new ConcurrentHashMap<>();
+    private final AtomicLong heapBytes = new AtomicLong();
     private long lastOffset;
 
     /// A service that has provisional instances.
@@ -45,22 +48,32 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     /// @param committed the service as the raft log has it
     /// @param instances the provisional instances by id
     private record OverlaidService(
-            ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
+            ServiceInstancesView committed,
+            SortedMap<String, RegisteredInstance> instances,
+            long heapBytes) {
+        OverlaidService(ServiceInstancesView committed) {
+            this(committed, Collections.emptySortedMap(), 0);
+        }
+
+        private static long sizeOf(@Nullable RegisteredInstance instance) {
+            return instance == null ? 0 : InstanceSize.of(instance, null);
+        }
 
         OverlaidService committed(ServiceInstancesView newer) {
-            return new OverlaidService(newer, instances);
+            return new OverlaidService(newer, instances, heapBytes);
         }
 
         OverlaidService with(RegisteredInstance instance) {
             TreeMap<String, RegisteredInstance> all = new TreeMap<>(instances);
-            all.put(instance.key().instanceId(), instance);
-            return new OverlaidService(committed, all);
+            RegisteredInstance replaced = all.put(instance.key().instanceId(), instance);
+            return new OverlaidService(
+                    committed, all, heapBytes + sizeOf(instance) - sizeOf(replaced));
         }
 
         OverlaidService without(String id) {
             TreeMap<String, RegisteredInstance> all = new TreeMap<>(instances);
-            all.remove(id);
-            return new OverlaidService(committed, all);
+            RegisteredInstance removed = all.remove(id);
+            return new OverlaidService(committed, all, heapBytes - sizeOf(removed));
         }
 
         /// Returns the committed and provisional instances combined.
@@ -109,6 +122,18 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         return --lastOffset;
     }
 
+    /// Returns the estimated heap of the provisional instances. Callable from any thread.
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    /// @param next null to remove the service
+    private void replace(ServiceName name, @Nullable OverlaidService next) {
+        OverlaidService before = next == null ? services.remove(name) : services.put(name, next);
+        heapBytes.addAndGet(
+                (next == null ? 0 : next.heapBytes) - (before == null ? 0 : before.heapBytes));
+    }
+
     /// Returns all provisional instances. Callable from any thread.
     public List<RegisteredInstance> all() {
         if (services.isEmpty()) {
@@ -137,12 +162,12 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         ServiceName name = ServiceName.of(instance.key());
         OverlaidService before = services.get(name);
         if (before == null) {
-            before = new OverlaidService(visibleView.apply(name), Collections.emptySortedMap());
+            before = new OverlaidService(visibleView.apply(name));
         }
         String id = instance.key().instanceId();
         boolean isNew = !before.instances.containsKey(id) && before.findCommitted(id) == null;
         OverlaidService after = before.with(instance);
-        services.put(name, after);
+        replace(name, after);
         publish(after, isNew ? Kind.ADDED : Kind.MODIFIED, instance, atMs);
     }
 
@@ -167,9 +192,9 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
 
     private void store(ServiceName name, OverlaidService service) {
         if (service.instances.isEmpty()) {
-            services.remove(name);
+            replace(name, null);
         } else {
-            services.put(name, service);
+            replace(name, service);
         }
     }
 
@@ -231,7 +256,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
             return true;
         }
         // Keep the entry, even if it is now empty, until the service's view is processed.
-        services.put(ServiceName.of(key), service.without(key.instanceId()));
+        replace(ServiceName.of(key), service.without(key.instanceId()));
         return false;
     }
 
@@ -241,12 +266,9 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         }
         ServiceName name = ServiceName.of(change.instance().key());
         OverlaidService service = services.get(name);
-        services.put(
+        replace(
                 name,
-                (service == null
-                                ? new OverlaidService(
-                                        visibleView.apply(name), Collections.emptySortedMap())
-                                : service)
+                (service == null ? new OverlaidService(visibleView.apply(name)) : service)
                         .with(change.instance()));
         return true;
     }

@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.memory.HeapSize;
+
 /// One direction of a branch (one service's part of a global transaction), forward to complete it
 /// or backward to undo it: the address to call and the state of that call. Immutable.
 ///
@@ -104,5 +106,9 @@ public record BranchLeg(
     /// Returns this leg due immediately, with the period for automatic retries restarted.
     public BranchLeg retriedNow(long nowMs) {
         return new BranchLeg(target, State.PAUSED, attempts, 0, nowMs, nowMs, problem);
+    }
+
+    long heapBytes() {
+        return 56 + HeapSize.of(target) + HeapSize.of(problem);
     }
 }

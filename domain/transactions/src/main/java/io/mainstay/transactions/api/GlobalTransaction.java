@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.memory.HeapSize;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -147,6 +149,23 @@ public record GlobalTransaction(
             bytes += 300L + branch.payload().length();
         }
         return bytes;
+    }
+
+    /// Estimates the heap with all texts and the entries in the indexes of a state machine.
+    public long heapBytes() {
+        long bytes =
+                260
+                        + HeapSize.of(gid)
+                        + HeapSize.of(note)
+                        + HeapSize.of(reason)
+                        + check.heapBytes();
+        for (TransactionBranch branch : branches) {
+            bytes += branch.heapBytes();
+        }
+        for (AuditEntry entry : auditEntries) {
+            bytes += 200 + HeapSize.of(entry.reason());
+        }
+        return hasEnded() ? bytes : bytes + 140;
     }
 
     /// Returns the legs that the current status works on: the check call, or one direction of each

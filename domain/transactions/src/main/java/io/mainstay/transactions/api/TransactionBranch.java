@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.memory.HeapSize;
+
 import java.util.List;
 
 /// One service's part of a global transaction. Immutable.
@@ -40,5 +42,15 @@ public record TransactionBranch(
         return payload.isEmpty()
                 ? this
                 : new TransactionBranch(id, "", predecessors, forward, backward);
+    }
+
+    /// Estimates the heap.
+    public long heapBytes() {
+        return 64
+                + 4L * predecessors.size()
+                + HeapSize.of(id)
+                + HeapSize.of(payload)
+                + forward.heapBytes()
+                + backward.heapBytes();
     }
 }

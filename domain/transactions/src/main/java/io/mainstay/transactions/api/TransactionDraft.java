@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.memory.HeapSize;
+
 import java.util.List;
 
 /// A global transaction as a client requests it. The transaction may exist already.
@@ -30,5 +32,11 @@ public record TransactionDraft(
 
     public TransactionDraft withGid(String newGid) {
         return new TransactionDraft(newGid, mode, policy, checkTarget, note, user, branches);
+    }
+
+    /// Estimates the heap of the note and the branches once the transaction has ended.
+    public long retainedBytes() {
+        return HeapSize.of(note)
+                + branches.stream().mapToLong(branch -> branch.withoutPayload().heapBytes()).sum();
     }
 }

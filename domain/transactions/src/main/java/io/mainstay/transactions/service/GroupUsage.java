@@ -4,6 +4,7 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.lock.state.RowLockMachine;
 
 import java.util.Collection;
 
@@ -29,11 +30,9 @@ record GroupUsage(
     record LockUsage(long rows, long chars) {
         static final LockUsage NONE = new LockUsage(0, 0);
 
-        private static final int ROW_BYTES = 340;
-
         /// Estimates the heap of the locks.
         long heapBytes() {
-            return rows * ROW_BYTES + chars * Character.BYTES;
+            return RowLockMachine.heapBytes(rows, chars);
         }
 
         LockUsage plus(LockUsage other) {
@@ -54,7 +53,7 @@ record GroupUsage(
             stalled += each.isStalled() ? 1 : 0;
             parked += each.isParked() ? 1 : 0;
             oldest = Math.min(oldest, each.createdMs());
-            bytes += each.estimatedBytes();
+            bytes += each.heapBytes();
         }
         return new GroupUsage(
                 group.instanceId(),

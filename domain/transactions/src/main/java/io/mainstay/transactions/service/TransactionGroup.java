@@ -176,6 +176,10 @@ final class TransactionGroup {
         return machine.retainedCount();
     }
 
+    long retainedBytes() {
+        return machine.retainedBytes();
+    }
+
     /// Purges ended transactions that exceed the count limit or the retention time.
     void purgeEnded(int maxRetained, long retentionMs) {
         long oldestKeptMs = replica.group().timeMs() - retentionMs;

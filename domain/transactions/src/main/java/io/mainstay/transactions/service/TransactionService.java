@@ -78,6 +78,9 @@ import java.util.stream.Stream;
 /// Created before the raft groups. Call [#start] once they run, and [#onHeadsReady] once the heads
 /// have started.
 final class TransactionService {
+    /// A transaction that retains no more is always accepted, because it displaces an ended one. Purging
+    /// those early instead would let a repeated gid run twice.
+    private static final int SMALL_RETAINED_BYTES = 4 << 10;
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
@@ -87,6 +90,7 @@ final class TransactionService {
     private final RowLockService locks;
     private final TransactionConfig config;
     private final StoreMemory openMemory;
+    private final StoreMemory endedMemory;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
     private final Map<Integer, TransactionGroup> groups;
@@ -138,6 +142,8 @@ final class TransactionService {
                                         discrepancyStore.localCount(id),
                                         locks.localUsage(id)));
         openMemory.measureWith(statsCache::lastOpenBytes);
+        this.endedMemory = memory.store(StoreKind.ENDED_TRANSACTIONS);
+        endedMemory.measureWith(statsCache::lastRetainedBytes);
         memory.store(StoreKind.ROW_LOCKS).measureWith(statsCache::lastLockBytes);
     }
 
@@ -356,6 +362,15 @@ final class TransactionService {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else if (!ending && statsCache.openBytes() > openMemory.limitBytes()) {
             done.accept(openBytesExceeded());
+        } else if (!ending
+                && endedMemory.usedBytes() > endedMemory.limitBytes()
+                && draft.retainedBytes() > SMALL_RETAINED_BYTES) {
+            done.accept(
+                    new Rejected(
+                            Reason.LIMIT,
+                            "Large transaction rejected: %s, or lower transactions.keep."
+                                    .formatted(
+                                            endedMemory.describeExcess(endedMemory.usedBytes()))));
         } else if (ending) {
             propose(draft.gid(), command, true, done);
         } else {

@@ -34,6 +34,7 @@ final class TransactionStatsCache {
             Stats values,
             long openBytes,
             long lockBytes,
+            long retainedBytes,
             Map<Integer, GroupUsage> byGroup) {}
 
     private final Clock clock;
@@ -59,6 +60,7 @@ final class TransactionStatsCache {
                 new Sample(
                         clock.nanoTime() - MAX_AGE.toNanos(),
                         new Stats(0, 0, 0, 0, 0, 0, 0, 0, 0),
+                        0,
                         0,
                         0,
                         Map.of());
@@ -120,6 +122,11 @@ final class TransactionStatsCache {
     /// Returns the estimated heap of the row locks in the last sample.
     long lastLockBytes() {
         return sample.lockBytes;
+    }
+
+    /// Returns the estimated heap of the ended transactions at this node in the last sample.
+    long lastRetainedBytes() {
+        return sample.retainedBytes;
     }
 
     long discrepancies() {
@@ -186,6 +193,7 @@ final class TransactionStatsCache {
                         sum(groups, each -> each.calls().withoutResultCount())),
                 sum(byGroup, GroupUsage::openBytes),
                 sum(byGroup, usage -> usage.locks().heapBytes()),
+                sum(groups, TransactionGroup::retainedBytes),
                 byGroup);
     }
 

@@ -18,6 +18,7 @@ final class EndedTransactionQueue {
 
     private final ArrayDeque<GlobalTransaction> earlier = new ArrayDeque<>();
     private final PriorityQueue<GlobalTransaction> latest = new PriorityQueue<>(ORDER);
+    private long heapBytes;
 
     /// @param ended must not have ended earlier than any transaction added before
     void add(GlobalTransaction ended) {
@@ -25,6 +26,11 @@ final class EndedTransactionQueue {
             earlier.add(latest.remove());
         }
         latest.add(ended);
+        heapBytes += ended.heapBytes();
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     int size() {
@@ -39,6 +45,8 @@ final class EndedTransactionQueue {
     }
 
     GlobalTransaction removeFirst() {
-        return (earlier.isEmpty() ? latest : earlier).remove();
+        GlobalTransaction first = (earlier.isEmpty() ? latest : earlier).remove();
+        heapBytes -= first.heapBytes();
+        return first;
     }
 }

@@ -80,6 +80,7 @@ public final class TransactionMachine
     private CallHistoryBuffer history = new CallHistoryBuffer();
     private long lastNumber;
     private volatile int retained;
+    private volatile long retainedBytes;
     private volatile long oldestEndMs = Long.MAX_VALUE;
 
     /// @param calls receives the requested branch calls, on the leader's apply thread
@@ -493,6 +494,7 @@ public final class TransactionMachine
     @Override
     public void publish(long appliedOffset) {
         retained = ended.size();
+        retainedBytes = ended.heapBytes();
         oldestEndMs = ended.oldestEndMs();
         view.publish();
     }
@@ -500,6 +502,11 @@ public final class TransactionMachine
     /// Returns the number of transactions that have ended and are not purged yet. Any thread.
     public int retainedCount() {
         return retained;
+    }
+
+    /// Returns the estimated heap of those transactions. Any thread.
+    public long retainedBytes() {
+        return retainedBytes;
     }
 
     /// Returns the end time of the oldest retained transaction; [Long#MAX_VALUE] if there is none.

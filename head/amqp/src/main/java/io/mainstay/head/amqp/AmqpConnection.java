@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpFrameDecoder;
 import io.mainstay.head.amqp.wire.AmqpFrameWriter;
@@ -101,6 +102,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public long incompleteInputBytes() {
         return running == null ? 0 : running.partialMessageBudget().bytes();
+    }
+
+    @Override
+    public @Nullable MemoryPool heldDeliveryPool() {
+        return running == null ? null : running.memory().heldDeliveryPool();
     }
 
     @Override

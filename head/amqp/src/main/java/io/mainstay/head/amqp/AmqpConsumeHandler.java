@@ -109,7 +109,9 @@ final class AmqpConsumeHandler {
                         consume.exclusive(),
                         consume.noAck() ? 0 : prefetch,
                         priority,
-                        consume.noAck() ? window.autoAckWindow() : share,
+                        channel.connection()
+                                .memory()
+                                .limit(consume.noAck() ? window.autoAckWindow() : share),
                         ARGUMENTS.offset(
                                 queue,
                                 consume.arguments(),

@@ -43,6 +43,7 @@ final class AmqpOpenConnection {
     private final String id;
     private final QueueSession session;
     private final ConnectionWindow window;
+    private final AmqpConnectionMemory memory;
     private final PartialMessageBudget partialMessageBudget;
     private final ConnectionView view;
     private final TopologyAuthorizer<AmqpException> authorizer;
@@ -87,6 +88,11 @@ final class AmqpOpenConnection {
                         () -> connection.runOnEventLoop(this::onWindowOpened));
         this.session = client.session();
         this.window = client.window();
+        this.memory =
+                new AmqpConnectionMemory(
+                        shared.services().quotas(),
+                        () -> connection.runOnEventLoop(this::onWindowOpened));
+        connection.transport().context().channel().closeFuture().addListener(_ -> memory.close());
         this.partialMessageBudget =
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
@@ -314,7 +320,14 @@ final class AmqpOpenConnection {
     void flushDeliveries() {
         long cost = unwritten;
         unwritten = 0;
-        connection.flush(cost == 0 ? null : () -> window.onWritten(cost));
+        long largeBytes = memory.takeUnflushedBytes();
+        connection.flush(
+                cost == 0
+                        ? null
+                        : () -> {
+                            memory.onWritten(largeBytes);
+                            window.onWritten(cost);
+                        });
     }
 
     private void onWindowOpened() {
@@ -397,6 +410,10 @@ final class AmqpOpenConnection {
 
     QueueSession session() {
         return session;
+    }
+
+    AmqpConnectionMemory memory() {
+        return memory;
     }
 
     ConnectionWindow window() {

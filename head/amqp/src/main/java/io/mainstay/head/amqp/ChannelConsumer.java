@@ -152,6 +152,7 @@ final class ChannelConsumer implements DeliveryListener {
     public void onDelivery(QueueConsumer consumer, Delivery delivery) {
         StoredMessage message = delivery.message();
         channel.connection().recordUnflushedDelivery(message.bodyBytes());
+        channel.connection().memory().onDelivery(message.bodyBytes());
         if (channel.isClosed()) {
             if (!options.autoAck()) {
                 consumer.settle(delivery.sequence(), delivery.sequence(), Settlement.REQUEUE);

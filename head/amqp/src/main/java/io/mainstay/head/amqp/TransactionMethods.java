@@ -90,6 +90,7 @@ final class TransactionMethods {
     /// Buffers a message. Its content is released later.
     void buffer(AmqpContent content, List<QueueView> targets) throws AmqpException {
         checkCapacity();
+        channel.connection().memory().growTransactions(content.retainedBytes());
         publishes.add(new BufferedPublish(content, targets));
         bytes += content.retainedBytes();
     }
@@ -104,6 +105,7 @@ final class TransactionMethods {
         // meanwhile.
         List<BufferedPublish> committing = List.copyOf(publishes);
         publishes.clear();
+        channel.connection().memory().shrinkTransactions(bytes);
         bytes = 0;
         List<Transaction.PendingPublish> published = new ArrayList<>();
         for (BufferedPublish buffered : committing) {
@@ -193,6 +195,7 @@ final class TransactionMethods {
                 buffered -> PublishSpans.end(buffered.content().span(), Outcome.ROLLED_BACK));
         release(publishes);
         publishes.clear();
+        channel.connection().memory().shrinkTransactions(bytes);
         bytes = 0;
     }
 

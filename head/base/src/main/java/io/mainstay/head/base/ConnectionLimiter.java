@@ -46,12 +46,20 @@ public final class ConnectionLimiter {
 
     /// Counts a new connection, twice if it uses TLS. Returns `false` if the caller must close it.
     public boolean admit(Connection connection, int port, boolean isTls) {
+        return admit(connection, port, isTls, true);
+    }
+
+    /// @param hasMemory if false, the connection must replace an idle one, as at the limit
+    public boolean admit(Connection connection, int port, boolean isTls, boolean hasMemory) {
         Slot slot = new Slot(port, isTls ? 2 : 1);
         List<Connection> replaced;
         boolean isAdmitted;
         synchronized (this) {
-            replaced = hasRoomFor(slot) ? List.of() : makeRoomFor(slot);
-            isAdmitted = hasRoomFor(slot) || countByPort.getOrDefault(port, 0) < RESERVED_PER_PORT;
+            long limit = hasMemory ? max : Math.min(max, total);
+            replaced = total + slot.weight() <= limit ? List.of() : makeRoomFor(slot, limit);
+            isAdmitted =
+                    total + slot.weight() <= limit
+                            || countByPort.getOrDefault(port, 0) < RESERVED_PER_PORT;
             if (isAdmitted) {
                 open.put(connection, slot);
                 countByPort.merge(port, 1, Integer::sum);
@@ -62,20 +70,18 @@ public final class ConnectionLimiter {
         return isAdmitted;
     }
 
-    private boolean hasRoomFor(Slot slot) {
-        return total + slot.weight() <= max;
-    }
-
-    private List<Connection> makeRoomFor(Slot slot) {
+    private List<Connection> makeRoomFor(Slot slot, long limit) {
         if (Long.bitCount(++timesReached) == 1) {
             LOG.warn(
                     "Connection limit reached ({} times): the heap allows {} {} connections. Idle ones are closed, and then new ones",
                     timesReached,
-                    max,
+                    limit,
                     protocol);
         }
         List<Connection> replaced = new ArrayList<>();
-        for (int i = Math.min(open.size(), MAX_CANDIDATES); i > 0 && !hasRoomFor(slot); i--) {
+        for (int i = Math.min(open.size(), MAX_CANDIDATES);
+                i > 0 && total + slot.weight() > limit;
+                i--) {
             Map.Entry<Connection, Slot> oldest = open.firstEntry();
             if (oldest.getKey().isIdle()) {
                 release(oldest.getKey());

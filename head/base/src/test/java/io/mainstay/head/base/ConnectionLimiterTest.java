@@ -46,6 +46,18 @@ class ConnectionLimiterTest {
     }
 
     @Test
+    void withoutMemoryANewConnectionNeedsAnIdleOneToReplace() {
+        for (int id = 0; id < 70; id++) {
+            connect(id, 1, id == 5, false);
+        }
+
+        assertThat(limiter.admit(new Fake(70, false, closed), 1, false, false)).isTrue();
+        assertThat(limiter.admit(new Fake(71, false, closed), 1, false, false)).isFalse();
+        assertThat(limiter.admit(new Fake(72, false, closed), 2, false, false)).isTrue();
+        assertThat(closed).containsExactly(5);
+    }
+
+    @Test
     void busyConnectionsStayAndAnotherPortKeepsItsReserve() {
         assertThat(IntStream.range(0, 200).filter(id -> connect(id, 1, false, false))).hasSize(100);
         limiter.release(new Fake(0, false, closed));

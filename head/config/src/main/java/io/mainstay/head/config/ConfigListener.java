@@ -8,6 +8,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
@@ -46,7 +47,10 @@ public final class ConfigListener implements Head {
             ClientProtocol protocol,
             Consumer<ConfigCall> handler)
             throws PortUnavailableException {
-        Vertx vertx = context.services().get(Vertx.class);
+        Vertx vertx =
+                context.services()
+                        .get(FeatureEventLoops.class)
+                        .of(FeatureEventLoops.Feature.CONFIG);
         WebServerConfig web = WebServerConfig.of(context, port);
         documents = context.services().get(Documents.class);
         authenticator = context.authenticator(protocol);

@@ -10,6 +10,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
@@ -54,7 +55,8 @@ public final class DtmHeadFactory implements HeadFactory {
     /// continue.
     @Override
     public void prepare(HeadContext context) {
-        Vertx vertx = context.services().get(Vertx.class);
+        Vertx vertx =
+                context.services().get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.DTM);
         HttpBranchCaller branches =
                 new HttpBranchCaller(
                         vertx,
@@ -116,7 +118,9 @@ public final class DtmHeadFactory implements HeadFactory {
         WebServerConfig web = WebServerConfig.of(context, PORT);
         WebServer server =
                 WebServer.start(
-                        context.services().get(Vertx.class),
+                        context.services()
+                                .get(FeatureEventLoops.class)
+                                .of(FeatureEventLoops.Feature.DTM),
                         web,
                         new DtmRouter(
                                 routes,

@@ -9,10 +9,10 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceRegistry;
-import io.vertx.core.Vertx;
 
 import java.io.IOException;
 import java.util.List;
@@ -50,7 +50,9 @@ public final class EurekaHeadFactory implements HeadFactory {
                             context.services().get(ServiceRegistry.class),
                             InstanceKey.DEFAULT_NAMESPACE,
                             context.platform(),
-                            context.services().get(Vertx.class));
+                            context.services()
+                                    .get(FeatureEventLoops.class)
+                                    .of(FeatureEventLoops.Feature.EUREKA));
         } catch (IllegalArgumentException invalid) {
             throw new IOException(String.valueOf(invalid.getMessage()), invalid);
         }
@@ -67,6 +69,8 @@ public final class EurekaHeadFactory implements HeadFactory {
                 context.services().get(EurekaPeerBridge.class),
                 PortAuthenticator.of(context, AuthPort.EUREKA),
                 context.platform(),
-                context.services().get(Vertx.class));
+                context.services()
+                        .get(FeatureEventLoops.class)
+                        .of(FeatureEventLoops.Feature.EUREKA));
     }
 }

@@ -14,9 +14,9 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
-import io.vertx.core.Vertx;
 
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +89,6 @@ public final class HttpHeadFactory implements HeadFactory {
                 admin,
                 ConsoleFiles.load(ConsolePage.ROOT),
                 authenticator,
-                services.get(Vertx.class));
+                services.get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.ADMIN));
     }
 }

@@ -4526,7 +4526,7 @@ components:
         direct: { $ref: "#/components/schemas/MemoryUse" }
         pools:
           type: object
-          description: The pools that hold memory, by name. Those on the heap share `buffers`, and the others `direct`.
+          description: The pools that hold memory, by name, and the part of each protocol or state machine as `pool/owner`. Those on the heap share `buffers`, and the others `direct`.
           additionalProperties: { $ref: "#/components/schemas/MemoryUse" }
     MemoryUse:
       description: The estimated memory of stored state or of buffers.

@@ -49,7 +49,9 @@ final class LargeMessageWatchdog {
                 && socket.activity.bytesIn.get() < minReceived
                 && socket.activity.input.isPoolHalfFull()) {
             disconnect("sending");
-        } else if (hasOutput() && sentBytes() < minSent && quotas.areLargeDeliveriesPaused()) {
+        } else if (hasOutput()
+                && sentBytes() < minSent
+                && quotas.areLargeDeliveriesPaused(socket.listener().protocol().externalName())) {
             disconnect("reading");
             // Frees the unread output before other connections get its share.
             socket.channel().flush().close();

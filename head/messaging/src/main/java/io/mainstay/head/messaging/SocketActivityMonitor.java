@@ -44,7 +44,11 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     SocketActivityMonitor(MessagingSocket socket) {
         this.socket = socket;
-        this.input = socket.listener().services().quotas().newInputAccount();
+        this.input =
+                socket.listener()
+                        .services()
+                        .quotas()
+                        .newInputAccount(socket.listener().protocol().externalName());
         this.watchdog = new LargeMessageWatchdog(socket);
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.head.nacos;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.nacos.transport.NacosServer;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.vertx.core.Vertx;
 
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,8 @@ final class PartitionMonitor implements AutoCloseable {
     PartitionMonitor(HeadContext context, NacosServer server) {
         this.documents = context.services().get(Documents.class);
         this.server = server;
-        this.vertx = context.services().get(Vertx.class);
+        this.vertx =
+                context.services().get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.NACOS);
         this.timer = vertx.setPeriodic(INTERVAL_MS, _ -> check());
     }
 

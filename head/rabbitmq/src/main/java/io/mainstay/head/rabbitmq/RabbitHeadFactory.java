@@ -13,11 +13,11 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.NodeStatus.Resources;
 import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
-import io.vertx.core.Vertx;
 
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +92,9 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.authenticator(ClientProtocol.RABBITMQ),
                 () -> context.address("http"),
                 context.platform().clock(),
-                context.services().get(Vertx.class));
+                context.services()
+                        .get(FeatureEventLoops.class)
+                        .of(FeatureEventLoops.Feature.RABBITMQ));
     }
 
     private static RabbitHeadConfig config(HeadContext context) {

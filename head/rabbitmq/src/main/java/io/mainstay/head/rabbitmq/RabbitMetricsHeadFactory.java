@@ -6,10 +6,10 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.MessagingTotals;
-import io.vertx.core.Vertx;
 
 import java.io.IOException;
 import java.util.List;
@@ -39,6 +39,8 @@ public final class RabbitMetricsHeadFactory implements HeadFactory {
                 context.services().get(MessagingTotals.class),
                 context.platform().clock(),
                 context.authenticator(ClientProtocol.RABBITMQ_METRICS),
-                context.services().get(Vertx.class));
+                context.services()
+                        .get(FeatureEventLoops.class)
+                        .of(FeatureEventLoops.Feature.RABBITMQ));
     }
 }

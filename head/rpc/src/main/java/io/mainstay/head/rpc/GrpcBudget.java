@@ -2,11 +2,11 @@ package io.mainstay.head.rpc;
 
 import io.mainstay.common.memory.JvmMemory;
 import io.mainstay.common.memory.MemoryPool;
-import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.base.ConnectionLimiter;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 
-/// The limits that all gRPC ports of a node share. Thread-safe.
+/// The limits of one gRPC protocol. All gRPC ports of a node share those on connections. Thread-safe.
 ///
 /// @param anonymousConnections a lower limit for connections on which no call has logged in
 /// @param anonymous the memory of those connections
@@ -18,7 +18,10 @@ record GrpcBudget(
         MemoryPool loggedIn,
         MemoryPool output) {
 
-    /// A connection with one call takes 10 KB, so an empty node stays just below the memory alarm.
+    /// The heap of a connection with one call.
+    static final int CONNECTION_BYTES = 10 << 10;
+
+    /// With this many, an empty node stays just below the memory alarm.
     private static final int CONNECTIONS_PER_MIB = 50;
 
     private static final int RESERVED_MIB = 96;
@@ -27,13 +30,13 @@ record GrpcBudget(
     static final ConnectionLimiter ANONYMOUS_CONNECTIONS =
             new ConnectionLimiter("unauthenticated gRPC", maxConnections() / 2);
 
-    static GrpcBudget in(MemoryTree memory) {
+    static GrpcBudget of(ProtocolTraffic traffic) {
         return new GrpcBudget(
                 CONNECTIONS,
                 ANONYMOUS_CONNECTIONS,
-                memory.pool(PoolKind.GRPC_ANONYMOUS),
-                memory.pool(PoolKind.GRPC),
-                memory.pool(PoolKind.UNREAD_OUTPUT));
+                traffic.pool(PoolKind.GRPC_ANONYMOUS),
+                traffic.pool(PoolKind.GRPC),
+                traffic.pool(PoolKind.UNREAD_OUTPUT));
     }
 
     private static long maxConnections() {

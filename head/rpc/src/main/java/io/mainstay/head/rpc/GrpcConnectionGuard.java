@@ -91,12 +91,16 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
         // gRPC exposes its listening channel only as the parent of a connection.
         AcceptThrottle.install(context.channel().parent());
         ClientTraffic traffic =
-                protocol.open(context.channel().remoteAddress(), context.channel().localAddress());
+                protocol.open(
+                        context.channel().remoteAddress(),
+                        context.channel().localAddress(),
+                        GrpcBudget.CONNECTION_BYTES + (isTls ? ProtocolTraffic.TLS_BYTES : 0));
         context.channel().closeFuture().addListener(_ -> traffic.onClosed());
         GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context, traffic);
         if (!(context.channel().localAddress() instanceof InetSocketAddress local)
                 || !budget.anonymousConnections().admit(opened, local.getPort(), isTls)
-                || !budget.connections().admit(opened, local.getPort(), isTls)) {
+                || !budget.connections()
+                        .admit(opened, local.getPort(), isTls, protocol.hasMemoryForConnection())) {
             budget.anonymousConnections().release(opened);
             context.close();
             return;

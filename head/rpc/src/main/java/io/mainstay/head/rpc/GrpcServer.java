@@ -17,11 +17,19 @@ import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.DefaultThreadFactory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +84,17 @@ public final class GrpcServer implements Head {
     private final ProtocolTraffic traffic;
     private final CallLimits limits;
     private final Consumer<NettyServerBuilder> protocol;
+
+    /// Not grpc-java's shared ones, on which a slow call would delay the heartbeats of other protocols.
+    private final EventLoopGroup loops;
+
     private final List<Server> servers = new CopyOnWriteArrayList<>();
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
 
     /// @param protocol adds the services to the server of each port
     public GrpcServer(
             ProtocolTraffic traffic, CallLimits limits, Consumer<NettyServerBuilder> protocol) {
-        this(GrpcBudget.in(traffic.memory()), traffic, limits, protocol);
+        this(GrpcBudget.of(traffic), traffic, limits, protocol);
     }
 
     GrpcServer(
@@ -94,6 +106,13 @@ public final class GrpcServer implements Head {
         this.traffic = traffic;
         this.limits = limits;
         this.protocol = protocol;
+        this.loops =
+                new MultiThreadIoEventLoopGroup(
+                        Runtime.getRuntime().availableProcessors(),
+                        new DefaultThreadFactory("mainstay-" + traffic.name(), true),
+                        Epoll.isAvailable()
+                                ? EpollIoHandler.newFactory()
+                                : NioIoHandler.newFactory());
     }
 
     /// Opens one of the node's ports if it is enabled. Closes all ports if that fails.
@@ -181,6 +200,12 @@ public final class GrpcServer implements Head {
             InetSocketAddress address, @Nullable SslContext tls, boolean isTlsOptional) {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(address)
+                        .bossEventLoopGroup(loops)
+                        .workerEventLoopGroup(loops)
+                        .channelType(
+                                Epoll.isAvailable()
+                                        ? EpollServerSocketChannel.class
+                                        : NioServerSocketChannel.class)
                         .directExecutor()
                         .protocolNegotiator(
                                 GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))
@@ -226,6 +251,7 @@ public final class GrpcServer implements Head {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        var _ = loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
     }
 
     public static void registerLimits(ListenerLimitMetrics metrics) {

@@ -17,16 +17,20 @@ import java.util.concurrent.TimeUnit;
 ///
 /// - A client with too much unread output is throttled: its socket is not read.
 /// - While all clients together fill the pool, large requests are read one at a time.
+/// - Far above that limit, a client is closed if it adds input out of turn.
 /// - While they hold half of it, the larger ones are closed once they have stalled
 ///   for [#STALL_SECONDS]. A client that makes progress is never closed.
 ///
 /// The guard sees no messages. It compares two numbers after each read from the socket, and runs a
-/// timer only while the connection is above its allowance.
+/// timer only while the connection is counted.
 final class BufferGuard extends ReadGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(BufferGuard.class);
 
-    /// The bytes that are not counted; also the min change that counts as progress.
+    /// The bytes that are not counted.
+    static final int UNCOUNTED_BYTES = 8 << 10;
+
+    /// The input that never waits for a turn; also the min change of a larger size that counts as progress.
     static final int ALLOWANCE_BYTES = 64 << 10;
 
     static final int STALL_SECONDS = 10;
@@ -47,7 +51,9 @@ final class BufferGuard extends ReadGate {
     private @Nullable Future<?> timer;
     private long countedBytes;
     private long bytesAtLastProgress;
+    private long lastInputBytes;
     private int stalledSeconds;
+    private boolean isDisconnected;
 
     BufferGuard(String protocol, TcpConnection connection, ConnectionMemory memory) {
         this.protocol = protocol;
@@ -76,12 +82,23 @@ final class BufferGuard extends ReadGate {
     private void onInput(ChannelHandlerContext context) {
         check(context);
         long input = connection.incompleteInputBytes();
+        boolean hasGrown = input > lastInputBytes;
+        lastInputBytes = input;
         if (throttle == null && input > ALLOWANCE_BYTES && chargesPool) {
             throttle = new InputThrottle(memory, context.executor(), () -> check(context));
         }
         if (throttle != null && context.channel().isActive()) {
             throttle.onInput(input > ALLOWANCE_BYTES ? input : 0);
             check(context);
+        }
+        if (hasGrown
+                && input > UNCOUNTED_BYTES
+                && chargesPool
+                && memory.isExhausted()
+                && (throttle == null || !throttle.hasTurn())) {
+            disconnect(
+                    context,
+                    "buffer memory is exhausted by the incomplete requests of too many clients");
         }
     }
 
@@ -94,21 +111,25 @@ final class BufferGuard extends ReadGate {
     /// @return the bytes that the connection holds
     private long check(ChannelHandlerContext context) {
         Channel channel = context.channel();
-        if (!channel.isActive()) {
+        if (!channel.isActive() || isDisconnected) {
             return 0;
         }
-        long unread =
-                Math.max(0, OutputBacklog.bytesOf(channel) - connection.flowControlledBytes());
+        long backlog = OutputBacklog.bytesOf(channel);
+        long unread = Math.max(0, backlog - connection.flowControlledBytes());
         setPaused(context, unread > maxUnreadBytes || isWaiting());
         long input = connection.incompleteInputBytes();
         long bytes = unread + input + connection.queuedOutputBytes();
         // A decoder doubles its buffer as it grows, so input counts twice.
-        count(bytes > ALLOWANCE_BYTES ? bytes + input : 0);
-        if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {
+        count(bytes > UNCOUNTED_BYTES ? bytes + input : 0);
+        if (backlog > unread && connection.heldDeliveryPool() != null) {
+            bytes += backlog - unread;
+        }
+        long minChange = bytes > ALLOWANCE_BYTES ? ALLOWANCE_BYTES : 1;
+        if (bytes <= UNCOUNTED_BYTES || Math.abs(bytes - bytesAtLastProgress) >= minChange) {
             bytesAtLastProgress = bytes;
             stalledSeconds = 0;
         }
-        if (bytes > ALLOWANCE_BYTES && timer == null) {
+        if (bytes > UNCOUNTED_BYTES && timer == null) {
             timer = context.executor().schedule(() -> onTimer(context), 1, TimeUnit.SECONDS);
         }
         return bytes;
@@ -125,7 +146,7 @@ final class BufferGuard extends ReadGate {
         Channel channel = context.channel();
         // A client cannot complete its input while the protocol applies backpressure.
         boolean waitsForNode = channel.isWritable() && !channel.config().isAutoRead();
-        if (bytes <= ALLOWANCE_BYTES || waitsForNode) {
+        if (bytes <= UNCOUNTED_BYTES || waitsForNode) {
             stalledSeconds = 0;
             if (throttle != null && throttle.hasTurn()) {
                 throttle.stop();
@@ -135,17 +156,31 @@ final class BufferGuard extends ReadGate {
         boolean blocksOthers =
                 throttle != null && throttle.hasTurn() && memory.turns().hasWaiters();
         boolean isExcessive =
-                pool.usedBytes() > pool.limitBytes() / 2 && memory.isAboveAverage(countedBytes);
+                (countedBytes > 0
+                                && pool.usedBytes() > pool.limitBytes() / 2
+                                && memory.isAboveAverage(countedBytes))
+                        || (connection.heldDeliveryPool() instanceof MemoryPool deliveries
+                                && deliveries.isFull());
         if ((blocksOthers && stalledSeconds >= TURN_SECONDS)
                 || (isExcessive && stalledSeconds >= STALL_SECONDS)) {
-            String reason =
+            disconnect(
+                    context,
                     "buffer memory is low, and it has held %d bytes of incomplete requests or unread responses for %d s"
-                            .formatted(bytes, stalledSeconds);
-            LOG.warn("Disconnecting {} client {}: {}", protocol, channel.remoteAddress(), reason);
-            stop();
-            if (!channel.isWritable() || !connection.failForMemory(reason)) {
-                context.close();
-            }
+                            .formatted(bytes, stalledSeconds));
+        }
+    }
+
+    private void disconnect(ChannelHandlerContext context, String reason) {
+        Channel channel = context.channel();
+        if (!channel.isActive() || isDisconnected) {
+            return;
+        }
+        LOG.warn("Disconnecting {} client {}: {}", protocol, channel.remoteAddress(), reason);
+        isDisconnected = true;
+        stop();
+        setPaused(context, false);
+        if (!channel.isWritable() || !connection.failForMemory(reason)) {
+            context.close();
         }
     }
 
@@ -157,7 +192,10 @@ final class BufferGuard extends ReadGate {
         countedBytes = bytes;
         memory.updateHeld(before, bytes);
         if (chargesPool) {
-            pool.resize(before, bytes);
+            long change = (bytes & -UNCOUNTED_BYTES) - (before & -UNCOUNTED_BYTES);
+            if (change != 0) {
+                pool.add(change);
+            }
         }
     }
 

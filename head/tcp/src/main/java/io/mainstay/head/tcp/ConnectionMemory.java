@@ -7,24 +7,31 @@ import io.mainstay.common.memory.PoolKind;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Accounts for the socket buffers that clients hold, for one server. Only a connection above
-/// its allowance is counted, so ordinary traffic does not touch these counters. Thread-safe.
+/// Accounts for the socket buffers that clients hold, for one server. Only a connection that
+/// holds more than a few KiB is counted, so small requests do not touch these counters. Thread-safe.
 final class ConnectionMemory {
 
     private static final int UNREAD_DIVISOR = 8;
 
+    /// The pool may exceed its limit by this part of the direct memory, for connections that wait.
+    private static final int EXCESS_DIVISOR = 8;
+
+    private static final long MIN_EXCESS_BYTES = 16 << 20;
+
     private final long directBytes;
     private final MemoryPool login;
+    private final MemoryPool allHeld;
     private final MemoryPool held;
 
     private final TurnQueue turns = new TurnQueue();
     private final AtomicLong ownBytes = new AtomicLong();
     private final AtomicInteger holders = new AtomicInteger();
 
-    ConnectionMemory(MemoryTree memory) {
+    ConnectionMemory(MemoryTree memory, String protocol) {
         directBytes = memory.jvm().directBytes();
-        login = memory.pool(PoolKind.LOGIN_INPUT);
-        held = memory.pool(PoolKind.SOCKET_BUFFERS);
+        login = memory.pool(PoolKind.LOGIN_INPUT).partOf(protocol);
+        allHeld = memory.pool(PoolKind.SOCKET_BUFFERS);
+        held = allHeld.partOf(protocol);
     }
 
     /// Counts input of a connection that has not logged in, unless all such input would exceed its
@@ -55,9 +62,17 @@ final class ConnectionMemory {
         return bytes >= ownBytes.get() / Math.max(1, holders.get());
     }
 
-    /// Returns the pool for incomplete input and unread output, which all servers share.
+    /// Returns this protocol's part of the pool for incomplete input and unread output.
     MemoryPool held() {
         return held;
+    }
+
+    /// Whether the pool is so far above its limit that no connection may add input out of turn.
+    boolean isExhausted() {
+        long limitBytes = held.limitBytes();
+        double share = (double) limitBytes / allHeld.limitBytes();
+        return held.usedBytes()
+                > limitBytes + share * Math.max(MIN_EXCESS_BYTES, directBytes / EXCESS_DIVISOR);
     }
 
     /// Returns the queue in which connections wait for their turn while that pool is full.

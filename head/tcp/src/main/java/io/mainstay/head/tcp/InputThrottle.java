@@ -77,7 +77,7 @@ final class InputThrottle {
         onResumed.run();
     }
 
-    /// Gives up the turn, or the wait for it.
+    /// Releases the turn, or the wait for it.
     void stop() {
         if (turn != null) {
             memory.held().cancel(onRoom);

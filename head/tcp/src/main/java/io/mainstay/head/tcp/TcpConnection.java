@@ -41,6 +41,12 @@ public interface TcpConnection {
         return 0;
     }
 
+    /// Returns the pool in which the flow-controlled output holds memory now, if it does. While that pool
+    /// is full, other clients wait for this one, so it is closed if it stalls.
+    default @Nullable MemoryPool heldDeliveryPool() {
+        return null;
+    }
+
     /// Returns the unread output above which the client's input is not read. The server's own limit
     /// applies if it is lower. It is high, because some clients do not read while they write.
     default long maxUnreadBytes() {

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -98,6 +99,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final List<Channel> listeners = new ArrayList<>();
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
+    private final AtomicLong rejectedForMemory = new AtomicLong();
     private volatile boolean closing;
 
     /// @param traffic counts the connections; its name is also that of the threads, `mainstay-<name>`
@@ -113,7 +115,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         this.traffic = traffic;
         this.name = traffic.name();
         this.limits = limits;
-        this.memory = new ConnectionMemory(traffic.memory());
+        this.memory = new ConnectionMemory(traffic.memory(), name);
         this.loops =
                 new MultiThreadIoEventLoopGroup(
                         largeFanOut ? cores : initialLoops,
@@ -236,6 +238,18 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.close();
             return;
         }
+        if (!traffic.hasMemoryForConnection()) {
+            if (Long.bitCount(rejectedForMemory.incrementAndGet()) == 1) {
+                LOG.warn(
+                        "Rejected {} client {} ({} times): the heap has no room for more than {} connections of this protocol",
+                        name,
+                        channel.remoteAddress(),
+                        rejectedForMemory.get(),
+                        open.size());
+            }
+            channel.close();
+            return;
+        }
         if (tls != null) {
             TlsHandshakeGuard guard = new TlsHandshakeGuard(channel);
             if (!channel.isOpen()) {
@@ -244,7 +258,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.pipeline().addLast(tls.apply(channel.alloc()), guard);
         }
         C connection = connectionFactory.get();
-        channel.attr(TRAFFIC).set(traffic.open(channel.remoteAddress(), channel.localAddress()));
+        int heapBytes =
+                ProtocolTraffic.CONNECTION_BYTES + (tls == null ? 0 : ProtocolTraffic.TLS_BYTES);
+        channel.attr(TRAFFIC)
+                .set(traffic.open(channel.remoteAddress(), channel.localAddress(), heapBytes));
         open.put(channel, connection);
         channel.closeFuture().addListener(closed -> onClosed(channel));
         LoginReadAllocator reads = new LoginReadAllocator();

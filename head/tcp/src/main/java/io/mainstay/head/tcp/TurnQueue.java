@@ -29,7 +29,7 @@ final class TurnQueue {
         return !waiting.isEmpty();
     }
 
-    /// Gives up the turn, or the wait for it.
+    /// Releases the turn, or the wait for it.
     void leave(Runnable member) {
         Runnable next = null;
         synchronized (this) {

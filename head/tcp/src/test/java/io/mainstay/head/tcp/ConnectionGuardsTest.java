@@ -3,6 +3,7 @@ package io.mainstay.head.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.memory.JvmMemory;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -24,13 +26,14 @@ class ConnectionGuardsTest {
 
     /// Allows 1 MiB before logins, 2 MiB of unread output each, and 5.3 MiB in total.
     private final ConnectionMemory memory =
-            new ConnectionMemory(new MemoryTree(JvmMemory.ofHeap(16 * MIB), 0));
+            new ConnectionMemory(new MemoryTree(JvmMemory.ofHeap(16 * MIB), 0), "test");
 
     private final class Client implements TcpConnection {
         final EmbeddedChannel channel = new EmbeddedChannel();
         boolean authenticated;
         long incomplete;
         long flowControlled;
+        @Nullable MemoryPool deliveries;
 
         Client(boolean authenticated) {
             this.authenticated = authenticated;
@@ -64,6 +67,11 @@ class ConnectionGuardsTest {
         @Override
         public long flowControlledBytes() {
             return flowControlled;
+        }
+
+        @Override
+        public @Nullable MemoryPool heldDeliveryPool() {
+            return deliveries;
         }
 
         @Override
@@ -175,6 +183,37 @@ class ConnectionGuardsTest {
 
         assertThat(consumer.isRead()).isTrue();
         assertThat(consumer.channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void aStalledConsumerIsClosedOnceOthersWaitForItsMemory() {
+        Client consumer = new Client(true);
+        MemoryPool deliveries = MemoryPool.withLimit(2 * MIB);
+        consumer.deliveries = deliveries;
+        consumer.flowControlled = MIB;
+        deliveries.add(MIB);
+        consumer.channel.write(Unpooled.wrappedBuffer(new byte[MIB]));
+        pass(2 * BufferGuard.STALL_SECONDS, consumer.send(1));
+        assertThat(consumer.channel.isOpen()).isTrue();
+
+        deliveries.add(MIB);
+        pass(1, consumer);
+        assertThat(consumer.channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aCrowdOfSmallIncompleteRequestsIsBoundedAndThenClosed() {
+        Client[] crowd =
+                Stream.generate(() -> new Client(true).send(60 << 10))
+                        .limit(1_000)
+                        .toArray(Client[]::new);
+        assertThat(memory.held().usedBytes()).isBetween(16L * MIB, 22L * MIB);
+        assertThat(crowd[0].channel.isOpen()).isTrue();
+        assertThat(crowd[999].channel.isOpen()).isFalse();
+        assertThat(new Client(true).send(1_000).channel.isOpen()).isTrue();
+
+        pass(BufferGuard.STALL_SECONDS, crowd);
+        assertThat(memory.held().isFull()).isFalse();
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.metrics.MetricsOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 
-/// Creates the event loops that all HTTP listeners of a node share.
+/// Creates the event loops for the HTTP listeners of one feature.
 public final class HttpEventLoops {
 
     private HttpEventLoops() {}

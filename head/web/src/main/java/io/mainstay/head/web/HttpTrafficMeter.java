@@ -18,6 +18,7 @@ import java.util.Objects;
 
 /// Counts the requests of one HTTP connection, and its responses with a status of 400 or above.
 public final class HttpTrafficMeter extends ChannelDuplexHandler {
+    private static final int CONNECTION_BYTES = 6 << 10;
 
     private static final AttributeKey<ClientTraffic> TRAFFIC =
             AttributeKey.valueOf(HttpTrafficMeter.class, "traffic");
@@ -29,9 +30,13 @@ public final class HttpTrafficMeter extends ChannelDuplexHandler {
     }
 
     /// @param context that of Vert.x's handler
-    static void install(ChannelHandlerContext context, ProtocolTraffic protocol) {
+    static void install(ChannelHandlerContext context, ProtocolTraffic protocol, boolean isTls) {
         Channel channel = context.channel();
-        ClientTraffic traffic = protocol.open(channel.remoteAddress(), channel.localAddress());
+        ClientTraffic traffic =
+                protocol.open(
+                        channel.remoteAddress(),
+                        channel.localAddress(),
+                        CONNECTION_BYTES + (isTls ? ProtocolTraffic.TLS_BYTES : 0));
         channel.attr(TRAFFIC).set(traffic);
         channel.closeFuture().addListener(_ -> traffic.onClosed());
         context.pipeline().addBefore(context.name(), "traffic", new HttpTrafficMeter(traffic));

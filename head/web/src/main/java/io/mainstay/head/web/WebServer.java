@@ -1,7 +1,6 @@
 package io.mainstay.head.web;
 
 import io.mainstay.common.memory.HeapLimit;
-import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.ListenerLimitMetrics;
@@ -10,6 +9,7 @@ import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
+import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -300,12 +300,15 @@ public final class WebServer implements AutoCloseable {
         private void onConnected(HttpConnection connection) {
             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
             ChannelPipeline pipeline = context.pipeline();
-            MemoryTree memory = config.traffic().memory();
-            context.channel().attr(RequestBodyReader.MEMORY).set(memory.pool(PoolKind.HTTP_BODIES));
+            ProtocolTraffic traffic = config.traffic();
+            context.channel()
+                    .attr(RequestBodyReader.MEMORY)
+                    .set(traffic.pool(PoolKind.HTTP_BODIES));
             PipelinedRequestGuard requests =
-                    new PipelinedRequestGuard(memory.pool(PoolKind.HTTP_PIPELINED));
+                    new PipelinedRequestGuard(traffic.pool(PoolKind.HTTP_PIPELINED));
             LimitedConnection limited = new LimitedConnection(context, requests);
-            if (!CONNECTIONS.admit(limited, boundPort.get(), tls != null)) {
+            if (!CONNECTIONS.admit(
+                    limited, boundPort.get(), tls != null, traffic.hasMemoryForConnection())) {
                 limited.close();
                 return;
             }
@@ -316,9 +319,9 @@ public final class WebServer implements AutoCloseable {
                     .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                     .maxMessagesPerRead(1);
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
-            HttpTrafficMeter.install(context, config.traffic());
+            HttpTrafficMeter.install(context, traffic, tls != null);
             RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
-            new IncompleteHeaderGuard(memory.pool(PoolKind.HTTP_HEADERS)).install(pipeline);
+            new IncompleteHeaderGuard(traffic.pool(PoolKind.HTTP_HEADERS)).install(pipeline);
             if (tls != null) {
                 connection.exceptionHandler(
                         error -> LOG.debug("A connection to a TLS port failed", error));
@@ -326,7 +329,7 @@ public final class WebServer implements AutoCloseable {
                         config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
             pipeline.addFirst(
-                    new UnreadResponseGuard(pipeline, memory.pool(PoolKind.UNREAD_OUTPUT)));
+                    new UnreadResponseGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT)));
         }
 
         private ChannelHandler optionalTlsHandler(SslContext keys) {

@@ -114,7 +114,8 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
                         config,
                         snapshotListener,
                         threads,
-                        wake);
+                        wake,
+                        group.memory());
         machines.limitFormatLevel(group::maxFormatLevel);
     }
 
@@ -136,6 +137,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         OffsetAndEpoch id = snapshots.latestFor(log.startOffset());
         applyingOffset = -1;
         snapshots.installFiles(id, machines.filesDirectories());
+        snapshotScheduler.onRestoring();
         SnapshotStore.State state = snapshots.readState(id, machines::restore);
         snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();

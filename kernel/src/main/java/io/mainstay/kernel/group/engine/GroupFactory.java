@@ -82,6 +82,7 @@ record GroupFactory(
                 wiring.rules(),
                 platform.random().nextLong(),
                 wiring.largeCommands(),
+                platform.memory(),
                 wiring.latencies(),
                 schedulers.of(storage.id()));
     }

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FollowerAcks;
 import io.mainstay.kernel.group.FormatLevel;
@@ -133,6 +134,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     private final PayloadStore payloadStore;
     private final LargeCommands largeCommands;
+    private final MemoryTree memory;
 
     private final ApplyTaskQueue applyTasks = new ApplyTaskQueue(this::runCallback);
 
@@ -148,6 +150,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
             HoldRules rules,
             long incarnation,
             LargeCommands largeCommands,
+            MemoryTree memory,
             RaftLatencies latencies,
             RaftScheduler scheduler) {
         this.info = info;
@@ -163,6 +166,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.time = time;
         this.rules = rules;
         this.largeCommands = largeCommands;
+        this.memory = memory;
         this.metrics = new ReplicaMetrics(latencies);
         this.replicationLatency = new ReplicationLatencySampler(latencies.replication());
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
@@ -200,6 +204,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public LargeCommands largeCommands() {
         return largeCommands;
+    }
+
+    @Override
+    public MemoryTree memory() {
+        return memory;
     }
 
     @Override

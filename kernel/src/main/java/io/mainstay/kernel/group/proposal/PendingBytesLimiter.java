@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group.proposal;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.kernel.group.Proposal;
+
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class PendingBytesLimiter {
 
     private final long max;
+    private final MemoryPool memory;
     private final AtomicLong bytes = new AtomicLong();
 
     /// Waiters in arrival order. Guarded by itself.
@@ -20,7 +24,9 @@ public final class PendingBytesLimiter {
 
     private volatile boolean throttled;
 
-    public PendingBytesLimiter(long max) {
+    /// @param memory counts the bytes; see [#isShortOfMemory]
+    public PendingBytesLimiter(long max, MemoryPool memory) {
+        this.memory = memory;
         this.max = max;
     }
 
@@ -30,15 +36,26 @@ public final class PendingBytesLimiter {
 
     /// Reserves bytes; returns false if that would exceed the limit.
     public boolean tryAcquire(int amount) {
-        if (bytes.addAndGet(amount) <= max) {
+        if (count(amount) <= max) {
             return true;
         }
         release(amount);
         return false;
     }
 
+    private long count(int amount) {
+        long after = bytes.addAndGet(amount);
+        memory.resize(after - amount, after);
+        return after;
+    }
+
+    /// Whether the pool is full, and these commands take more than one that is in flight and one that waits.
+    public boolean isShortOfMemory() {
+        return bytes.get() > 2L * Proposal.MAX_BYTES && memory.isFull();
+    }
+
     public void release(int amount) {
-        if (bytes.addAndGet(-amount) <= max / 4 && throttled) {
+        if (count(-amount) <= max / 4 && throttled) {
             notifyWaiters();
         }
     }

@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
@@ -62,6 +65,10 @@ public final class SnapshotScheduler {
     private final SnapshotListener listener;
     private final Threads threads;
     private final Runnable wake;
+
+    /// The old state that a running snapshot or restore keeps, estimated by its serialized size.
+    private final MemoryAccount oldState;
+
     private long bytesSinceSnapshot;
     private long stateBytes;
     private long payloadBytesAtSnapshot;
@@ -98,7 +105,9 @@ public final class SnapshotScheduler {
             RaftGroupsConfig config,
             SnapshotListener listener,
             Threads threads,
-            Runnable wake) {
+            Runnable wake,
+            MemoryTree memory) {
+        this.oldState = new MemoryAccount(memory.pool(PoolKind.SNAPSHOTS));
         this.group = group;
         this.log = log;
         this.machines = machines;
@@ -112,8 +121,14 @@ public final class SnapshotScheduler {
         this.sizeSampledAt = snapshotNanos;
     }
 
+    /// Called before the state machines are restored from a snapshot.
+    public void onRestoring() {
+        oldState.add(stateBytes);
+    }
+
     /// Called after the state machines were restored from a snapshot of the given size.
     public void onRestored(long bytes) {
+        oldState.releaseAll();
         retainedPayloadBytes = machines.livePayloadBytes();
         stateBytes = bytes;
         group.size().setStoredBytes(stateBytes + retainedPayloadBytes);
@@ -123,10 +138,14 @@ public final class SnapshotScheduler {
     /// Counts applied log bytes.
     public void onApplied(int bytes) {
         bytesSinceSnapshot += bytes;
+        if (asyncSnapshot != null && oldState.heldBytes() < stateBytes) {
+            oldState.add(bytes);
+        }
     }
 
     /// Cancels the snapshot in progress, because the group is fenced.
     public void cancel() {
+        oldState.releaseAll();
         AsyncSnapshot writing = asyncSnapshot;
         if (writing != null) {
             writing.cancel();
@@ -239,6 +258,7 @@ public final class SnapshotScheduler {
 
     private boolean finish(AsyncSnapshot written, boolean stopped) {
         asyncSnapshot = null;
+        oldState.releaseAll();
         return !stopped
                 && !group.isFenced()
                 // A leader's snapshot that was installed meanwhile is newer.
@@ -276,6 +296,7 @@ public final class SnapshotScheduler {
 
     /// Called when the node stops, on any thread, after the apply thread has stopped.
     public void close() {
+        oldState.close();
         AsyncSnapshot writing = asyncSnapshot;
         if (writing != null) {
             writing.cancelAndJoin();

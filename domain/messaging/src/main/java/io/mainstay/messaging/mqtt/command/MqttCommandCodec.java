@@ -4,14 +4,30 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.messaging.message.MqttApplicationMessage;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 
 /// Encodes an [MqttCommand] as the number of its kind, followed by its fields.
 public final class MqttCommandCodec {
     public static final int LEVEL = FormatLevel.V0_3;
 
     private MqttCommandCodec() {}
+
+    public static int levelOf(MqttCommand command) {
+        return staysInLog(command) ? FormatLevel.V0_4 : LEVEL;
+    }
+
+    /// Whether sessions may refer to messages in the command.
+    public static boolean staysInLog(MqttCommand command) {
+        return command instanceof MqttCommand.Batch batch
+                && batch.operations().stream()
+                        .anyMatch(
+                                each ->
+                                        each.change() instanceof SessionChange.Stage stage
+                                                && stage.staysInLog());
+    }
 
     public static ByteBuffer encode(MqttCommand command) {
         FieldWriter out = new FieldWriter(256);
@@ -41,9 +57,15 @@ public final class MqttCommandCodec {
         return out.finish();
     }
 
-    public static MqttCommand decode(int version, ByteBuffer bytes) {
-        Check.that(version == LEVEL, "MQTT command has unsupported version %d", version);
+    /// @param address the address of the command's first byte in the log
+    public static MqttCommand decode(int version, ByteBuffer bytes, long address) {
+        Check.that(
+                version == LEVEL || version == FormatLevel.V0_4,
+                "MQTT command has unsupported version %d",
+                version);
         FieldReader in = new FieldReader(bytes);
+        long base = address - bytes.position();
+        LongSupplier nextAddress = () -> base + bytes.position();
         int kind = (int) in.number();
         return switch (kind) {
             case 1 ->
@@ -54,7 +76,9 @@ public final class MqttCommandCodec {
                             in.number(),
                             MqttFields.readList(
                                     in,
-                                    _ -> new MqttCommand.Operation(in.number(), readChange(in))));
+                                    _ ->
+                                            new MqttCommand.Operation(
+                                                    in.number(), readChange(in, nextAddress))));
             case 2 -> new MqttCommand.ExpireLease((int) in.number(), in.number(), in.number());
             case 3 -> new MqttCommand.ExpireDue();
             case 4 ->
@@ -90,8 +114,11 @@ public final class MqttCommandCodec {
                                     MqttFields.writeMessage(
                                             out.number(each.packetId()), each.message()));
             case SessionChange.ReleaseIncoming(int packetId) -> out.number(7).number(packetId);
-            case SessionChange.Stage(var messages) ->
-                    MqttFields.writeList(out.number(8), messages, MqttCommandCodec::writeOutgoing);
+            case SessionChange.Stage(var messages, boolean staysInLog) ->
+                    MqttFields.writeList(
+                            out.number(staysInLog ? 13 : 8),
+                            messages,
+                            MqttCommandCodec::writeOutgoing);
             case SessionChange.ReleaseOutgoing(int packetId) -> out.number(9).number(packetId);
             case SessionChange.CompleteOutgoing(int packetId) -> out.number(10).number(packetId);
             case SessionChange.DiscardWill() -> out.number(11);
@@ -99,7 +126,7 @@ public final class MqttCommandCodec {
         }
     }
 
-    private static SessionChange readChange(FieldReader in) {
+    private static SessionChange readChange(FieldReader in, LongSupplier nextAddress) {
         int kind = (int) in.number();
         return switch (kind) {
             case 1 ->
@@ -126,11 +153,17 @@ public final class MqttCommandCodec {
             case 7 -> new SessionChange.ReleaseIncoming((int) in.number());
             case 8 ->
                     new SessionChange.Stage(
-                            MqttFields.readList(in, MqttCommandCodec::readOutgoing));
+                            MqttFields.readList(
+                                    in, _ -> readOutgoing(in, MqttFields.readDelivery(in))));
             case 9 -> new SessionChange.ReleaseOutgoing((int) in.number());
             case 10 -> new SessionChange.CompleteOutgoing((int) in.number());
             case 11 -> new SessionChange.DiscardWill();
             case 12 -> new SessionChange.Verify();
+            case 13 ->
+                    new SessionChange.Stage(
+                            MqttFields.readList(
+                                    in, _ -> readOutgoing(in, readLoggedDelivery(in, nextAddress))),
+                            true);
             default -> throw new Check.InvariantViolation("unknown MQTT session change " + kind);
         };
     }
@@ -144,9 +177,22 @@ public final class MqttCommandCodec {
         }
     }
 
-    private static SessionChange.Outgoing readOutgoing(FieldReader in) {
+    private static StagedDelivery readLoggedDelivery(FieldReader in, LongSupplier nextAddress) {
+        int packetId = (int) in.number();
+        if (!in.flag()) {
+            return new StagedDelivery(packetId, null, MqttFields.readIdentifiers(in));
+        }
+        long address = nextAddress.getAsLong();
+        MqttApplicationMessage message = MqttFields.readMessage(in);
+        var location =
+                new LoggedMessage(
+                        address, (int) (nextAddress.getAsLong() - address), message.qos());
+        return new StagedDelivery(packetId, message, MqttFields.readIdentifiers(in), location);
+    }
+
+    private static SessionChange.Outgoing readOutgoing(FieldReader in, StagedDelivery delivery) {
         return new SessionChange.Outgoing(
-                MqttFields.readDelivery(in),
+                delivery,
                 in.flag()
                         ? new SessionChange.FromQueue(in.number(), in.number(), in.number())
                         : new SessionChange.FromRetained(in.text()));

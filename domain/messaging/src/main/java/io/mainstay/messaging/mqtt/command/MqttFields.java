@@ -146,9 +146,39 @@ public final class MqttFields {
 
     public static StagedDelivery readDelivery(FieldReader in) {
         return new StagedDelivery(
-                (int) in.number(),
-                in.flag() ? readMessage(in) : null,
-                readList(in, _ -> (int) in.number()));
+                (int) in.number(), in.flag() ? readMessage(in) : null, readIdentifiers(in));
+    }
+
+    static List<Integer> readIdentifiers(FieldReader in) {
+        return readList(in, _ -> (int) in.number());
+    }
+
+    public static FieldWriter writeLocation(FieldWriter out, LoggedMessage location) {
+        return out.number(location.address()).number(location.bytes()).number(location.qos());
+    }
+
+    public static LoggedMessage readLocation(FieldReader in) {
+        return new LoggedMessage(in.number(), (int) in.number(), (int) in.number());
+    }
+
+    /// Writes the field that [#writeDelivery] omits, because format level 5 lacks it.
+    public static void writeLocations(FieldWriter out, List<StagedDelivery> deliveries) {
+        for (StagedDelivery delivery : deliveries) {
+            out.flag(delivery.location() != null);
+            if (delivery.location() != null) {
+                writeLocation(out, delivery.location());
+            }
+        }
+    }
+
+    /// Returns the deliveries with the output of [#writeLocations].
+    public static List<StagedDelivery> readLocations(
+            FieldReader in, List<StagedDelivery> deliveries) {
+        List<StagedDelivery> located = new ArrayList<>(deliveries.size());
+        for (StagedDelivery delivery : deliveries) {
+            located.add(delivery.withLocation(in.flag() ? readLocation(in) : null));
+        }
+        return located;
     }
 
     public static void writeReply(FieldWriter out, BatchReply reply) {

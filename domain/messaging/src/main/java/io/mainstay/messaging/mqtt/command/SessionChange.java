@@ -88,9 +88,15 @@ public sealed interface SessionChange {
     record Outgoing(StagedDelivery delivery, Source source) {}
 
     /// Moves messages into the session. Returns 1 for each, or 0 if any session has staged it before.
-    record Stage(List<Outgoing> messages) implements SessionChange {
+    ///
+    /// @param staysInLog whether the session keeps only the location of each message. Requires format level 6
+    record Stage(List<Outgoing> messages, boolean staysInLog) implements SessionChange {
         /// A session may stage this much after others have used up the limit, up to twice that limit. An empty change tests for room beyond it.
         public static final int ALLOWANCE_BYTES = 4 << 10;
+
+        public Stage(List<Outgoing> messages) {
+            this(messages, false);
+        }
 
         @Override
         public int weight() {

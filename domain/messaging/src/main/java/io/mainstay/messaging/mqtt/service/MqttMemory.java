@@ -49,7 +49,10 @@ public final class MqttMemory {
     private static long totalBytes(MqttMachine.@Nullable Stats stats) {
         return stats == null
                 ? 0
-                : stats.sessionBytes() + stats.retainedBytes() + stats.outboxBytes();
+                : stats.sessionBytes()
+                        + stats.retainedBytes()
+                        + stats.outboxBytes()
+                        + stats.stagedBytes();
     }
 
     private static long largestPartBytes(MqttMachine.@Nullable Stats stats) {

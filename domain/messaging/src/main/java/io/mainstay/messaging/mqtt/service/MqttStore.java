@@ -1,7 +1,10 @@
 package io.mainstay.messaging.mqtt.service;
 
+import io.mainstay.common.FieldReader;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
@@ -12,10 +15,13 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;
+import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.command.MqttFields;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionContents;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionName;
@@ -24,7 +30,11 @@ import io.mainstay.messaging.mqtt.state.RetainedStore.PageRequest;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -33,6 +43,8 @@ import java.util.function.LongSupplier;
 
 /// One node's access to the MQTT state, wherever its raft group is hosted. Thread-safe; callbacks run on any thread.
 public final class MqttStore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttStore.class);
+
     static final int GROUP = GroupKind.DATA.id(1);
     public static final Codec<BatchReply> REPLY =
             Codec.ofFields(MqttFields::writeReply, MqttFields::readReply);
@@ -54,13 +66,17 @@ public final class MqttStore implements AutoCloseable {
                                         MqttFields::writeSubscription);
                                 MqttFields.writeList(
                                         out, session.staged(), MqttFields::writeDelivery);
+                                if (session.staged().stream()
+                                        .anyMatch(each -> each.location() != null)) {
+                                    MqttFields.writeLocations(out, session.staged());
+                                }
                             },
                             in ->
                                     new SessionContents(
                                             in.number(),
                                             in.number(),
                                             MqttFields.readList(in, MqttFields::readSubscription),
-                                            MqttFields.readList(in, MqttFields::readDelivery))),
+                                            readDeliveries(in))),
                     MqttMachine::session);
 
     static final Query<MqttMachine, PageRequest, Page> RETAINED =
@@ -91,6 +107,13 @@ public final class MqttStore implements AutoCloseable {
                     5_000,
                     Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers),
                     Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers));
+
+    static final RpcMethod<LoggedMessage, MqttApplicationMessage> READ_STAGED =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MQTT_READ_STAGED,
+                    10_000,
+                    Codec.ofFields(MqttFields::writeLocation, MqttFields::readLocation),
+                    Codec.ofFields(MqttFields::writeMessage, MqttFields::readMessage));
 
     /// Only a hint: the node also learns of evictions with its next renewal.
     static final RpcMethod<Boolean, Boolean> EVICTED =
@@ -125,12 +148,14 @@ public final class MqttStore implements AutoCloseable {
     /// Starts the service.
     ///
     /// @param thread runs the leader's work in order
+    /// @param reader reads from the disk
     public MqttStore(
             ReplicatedService<MqttMachine, BatchReply> service,
             ServiceRuntime runtime,
             PeerRpc rpc,
             Platform platform,
             Executor thread,
+            Executor reader,
             MqttQueues queues,
             LongSupplier limitBytes) {
         this.service = service;
@@ -158,6 +183,12 @@ public final class MqttStore implements AutoCloseable {
                         done.accept(LeaderCalls.notLeader(GROUP));
                     }
                 });
+        leaderCalls.serve(
+                READ_STAGED,
+                (group, location, done) ->
+                        group.awaitReadable(
+                                () -> reader.execute(() -> done.accept(read(group, location))),
+                                _ -> done.accept(LeaderCalls.notLeader(GROUP))));
         service.onLeader(
                 term -> {
                     MqttLeader started =
@@ -177,9 +208,28 @@ public final class MqttStore implements AutoCloseable {
                 });
     }
 
+    private static List<StagedDelivery> readDeliveries(FieldReader in) {
+        List<StagedDelivery> staged = MqttFields.readList(in, MqttFields::readDelivery);
+        return in.hasMore() ? MqttFields.readLocations(in, staged) : staged;
+    }
+
+    private static Result<MqttApplicationMessage> read(RaftGroup group, LoggedMessage location) {
+        try {
+            ByteBuffer stored = group.payloads().read(location.address(), location.bytes());
+            return new Result.Applied<>(
+                    MqttFields.readMessage(new FieldReader(stored.duplicate())));
+        } catch (IOException | RuntimeException e) {
+            // Another connection may have completed the delivery meanwhile.
+            LOG.warn("Cannot read a message of a resumed MQTT session: {}", e.toString());
+            return new Result.Rejected<>(
+                    ProposalOutcome.Reason.UNAVAILABLE, "The read failed: " + e);
+        }
+    }
+
     /// All commands may use the reserved disk space: subscribers need them to drain their queues, and the disk alarm stops publishers.
     static EncodedCommand encode(MqttCommand command) {
-        return new EncodedCommand(MqttCommandCodec.LEVEL, MqttCommandCodec.encode(command), true);
+        return new EncodedCommand(
+                MqttCommandCodec.levelOf(command), MqttCommandCodec.encode(command), true);
     }
 
     public void write(MqttCommand command, Consumer<Result<BatchReply>> done) {
@@ -192,6 +242,10 @@ public final class MqttStore implements AutoCloseable {
 
     public void readSession(SessionName name, Consumer<Result<SessionContents>> done) {
         service.read(GROUP, SESSION, name, done);
+    }
+
+    public void readStaged(LoggedMessage location, Consumer<Result<MqttApplicationMessage>> done) {
+        leaderCalls.callIdempotent(GROUP, READ_STAGED, location, done);
     }
 
     public void readRetained(PageRequest request, Consumer<Result<Page>> done) {

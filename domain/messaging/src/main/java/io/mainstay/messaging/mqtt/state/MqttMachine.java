@@ -29,6 +29,9 @@ import java.util.function.Consumer;
 public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     private static final int MAX_EXPIRED_PER_COMMAND = 10_000;
 
+    /// The snapshot version that ends with the locations of staged messages.
+    private static final int LOCATIONS_VERSION = 2;
+
     /// Ids jump to the time shifted by this at each new lease, so they do not repeat after a restore.
     private static final int ID_TIME_SHIFT = 12;
 
@@ -91,7 +94,48 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
 
     @Override
     public MqttCommand decode(int version, ByteBuffer command) {
-        return MqttCommandCodec.decode(version, command);
+        return decode(version, command, 0);
+    }
+
+    @Override
+    public MqttCommand decode(int version, ByteBuffer command, long address) {
+        return MqttCommandCodec.decode(version, command, address);
+    }
+
+    @Override
+    public boolean retainsPayload(MqttCommand command) {
+        return MqttCommandCodec.staysInLog(command);
+    }
+
+    @Override
+    public long payloadsNeededFrom() {
+        return state.payloads.firstAddress();
+    }
+
+    /// Only a resumed session reads its messages again.
+    @Override
+    public long payloadsCachedFrom(long end) {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void forEachPayload(long from, long to, PayloadSink sink) {
+        state.payloads.forEach(from, to, sink);
+    }
+
+    @Override
+    public long livePayloadBytes() {
+        return state.payloads.liveBytes();
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return LOCATIONS_VERSION;
+    }
+
+    @Override
+    public int writtenVersion() {
+        return state.payloads.isEmpty() ? 1 : LOCATIONS_VERSION;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.SessionChange;
+import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
@@ -34,6 +35,7 @@ final class MqttState {
     final RetainedStore retained = new RetainedStore();
     final MqttOutbox outbox = new MqttOutbox();
     final DeliveryClaims claims = new DeliveryClaims();
+    final LoggedPayloads payloads = new LoggedPayloads();
 
     /// The last id of a session or subscription, or sequence of the outbox.
     long lastId;
@@ -82,6 +84,22 @@ final class MqttState {
     private void count(StoredSession session, long sign) {
         sessionBytes += sign * session.bytes();
         stagedBytes += sign * session.stagedBytes();
+    }
+
+    void stage(StoredSession session, StagedDelivery delivery) {
+        update(session, () -> session.stage(delivery));
+        payloads.add(delivery);
+    }
+
+    /// Returns whether the session had a delivery with this packet id.
+    boolean unstage(StoredSession session, int packetId) {
+        count(session, -1);
+        StagedDelivery removed = session.unstage(packetId);
+        count(session, 1);
+        if (removed != null) {
+            payloads.remove(removed);
+        }
+        return removed != null;
     }
 
     StoredSession create(VhostKey key) {
@@ -145,6 +163,7 @@ final class MqttState {
             publishWill(session);
             session.subscriptions().forEach(each -> leaveShare(session, each.filter()));
             count(session, -1);
+            session.staged().forEach(payloads::remove);
             releaseQueue(
                     session, MqttTopics.sessionQueue(session.key.name(), session.id), session.id);
         }
@@ -238,6 +257,12 @@ final class MqttState {
         retained.write(out, endOfItem);
         outbox.write(out, endOfItem);
         claims.write(out, endOfItem);
+        if (!payloads.isEmpty()) {
+            for (StoredSession session : sessions.values()) {
+                MqttFields.writeLocations(out, session.staged());
+                endOfItem.run();
+            }
+        }
     }
 
     /// Fills a new instance.
@@ -263,5 +288,11 @@ final class MqttState {
         retained.read(in);
         outbox.read(in);
         claims.read(in);
+        if (in.hasMore()) {
+            for (StoredSession session : sessions.values()) {
+                update(session, () -> session.readLocations(in));
+                session.staged().forEach(payloads::add);
+            }
+        }
     }
 }

@@ -59,16 +59,16 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
                                             .map(each -> stage(session, each))
                                             .toList())
                             : ChangeResult.of(Status.FULL);
-            case SessionChange.ReleaseOutgoing(int packetId) ->
-                    update(
-                            session,
-                            () -> {
-                                if (session.unstage(packetId)) {
-                                    session.stage(new StagedDelivery(packetId, null, List.of()));
-                                }
-                            });
-            case SessionChange.CompleteOutgoing(int packetId) ->
-                    update(session, () -> session.unstage(packetId));
+            case SessionChange.ReleaseOutgoing(int packetId) -> {
+                if (state.unstage(session, packetId)) {
+                    state.stage(session, new StagedDelivery(packetId, null, List.of()));
+                }
+                yield ChangeResult.OK;
+            }
+            case SessionChange.CompleteOutgoing(int packetId) -> {
+                state.unstage(session, packetId);
+                yield ChangeResult.OK;
+            }
         };
     }
 
@@ -160,12 +160,16 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
     }
 
     private boolean hasRoom(StoredSession session, SessionChange.Stage stage) {
+        boolean isOnlyDelivery = session.stagedBytes() == 0 && stage.messages().size() <= 1;
+        if (stage.staysInLog()) {
+            // One location is less than the session itself, so no other session can stop this one.
+            return isOnlyDelivery || state.stagedBytes() < state.limitBytes / 2;
+        }
         boolean isSmall =
                 !stage.messages().isEmpty()
                         && session.stagedBytes() + stage.weight()
                                 <= SessionChange.Stage.ALLOWANCE_BYTES;
         // Offline sessions keep their deliveries, and must not stop those that acknowledge.
-        boolean isOnlyDelivery = session.stagedBytes() == 0 && stage.messages().size() <= 1;
         long maxBytes = isOnlyDelivery ? state.limitBytes / 4 * 3 : state.limitBytes / 2;
         return state.stagedBytes() < (isSmall ? state.limitBytes : maxBytes);
     }
@@ -199,7 +203,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
                     session.setRetainedAfter(
                             filter, delivery.message() == null ? null : delivery.message().topic());
         }
-        state.update(session, () -> session.stage(delivery));
+        state.stage(session, delivery.toStored());
         return 1;
     }
 }

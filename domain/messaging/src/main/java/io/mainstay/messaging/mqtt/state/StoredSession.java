@@ -139,14 +139,23 @@ final class StoredSession {
         stagedBytes += delivery.weight();
     }
 
-    boolean unstage(int packetId) {
+    /// Returns the removed delivery, or null.
+    @Nullable StagedDelivery unstage(int packetId) {
         for (int i = 0; i < staged.size(); i++) {
             if (staged.get(i).packetId() == packetId) {
-                stagedBytes -= staged.remove(i).weight();
-                return true;
+                stagedBytes -= staged.get(i).weight();
+                return staged.remove(i);
             }
         }
-        return false;
+        return null;
+    }
+
+    /// Reads the output of [MqttFields#writeLocations] for this session's deliveries.
+    void readLocations(FieldReader in) {
+        List<StagedDelivery> located = MqttFields.readLocations(in, staged);
+        staged = List.of();
+        stagedBytes = 0;
+        located.forEach(this::stage);
     }
 
     void write(FieldWriter out) {

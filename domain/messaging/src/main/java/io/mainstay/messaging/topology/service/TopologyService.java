@@ -200,8 +200,15 @@ public final class TopologyService implements Topology {
     @Override
     public CompletableFuture<Void> awaitLatest() {
         CompletableFuture<Void> readable = new CompletableFuture<>();
-        meta.awaitReadable(() -> readable.complete(null), unknown -> readable.complete(null));
+        meta.awaitReadable(
+                () -> whenVisible(() -> readable.complete(null)),
+                unknown -> readable.complete(null));
         return readable;
+    }
+
+    @Override
+    public void whenVisible(Runnable task) {
+        machine.whenVisible(task);
     }
 
     /// RabbitMQ validates the arguments only of a new queue. For an existing queue it checks
@@ -268,7 +275,7 @@ public final class TopologyService implements Topology {
                         TopologyCommandCodec.levelOf(command),
                         TopologyCommandCodec.encode(command),
                         freeing),
-                reply -> result.complete(outcomeOf(reply)));
+                reply -> whenVisible(() -> result.complete(outcomeOf(reply))));
         return result;
     }
 

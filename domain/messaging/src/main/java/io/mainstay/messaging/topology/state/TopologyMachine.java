@@ -41,6 +41,8 @@ import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
 import io.mainstay.messaging.topology.view.VhostPermissionTable;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -49,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// The state machine in `meta` that stores virtual hosts, exchanges, queues, bindings, permissions
@@ -67,6 +70,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private final PermissionChangeHandler permissions = new PermissionChangeHandler(state);
     private final LimitChangeHandler limits = new LimitChangeHandler(state);
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final ViewPublisher publisher = new ViewPublisher(this::publishToWatchers);
     private PersistentMap<String, ImmutableVhostView> vhostViews = PersistentMap.empty();
     private VhostPermissionTable permissionView = VhostPermissionTable.NONE;
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
@@ -87,8 +91,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         this.view = newView();
     }
 
-    /// Notified on the apply thread of each new view, but not of the view that is current at
-    /// registration.
+    /// Notified of new views, one at a time, but not of the view that is current at registration.
     @FunctionalInterface
     public interface Watcher {
 
@@ -101,13 +104,26 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
 
         /// Called once readers can see the view.
         void onVisible(TopologyView current);
+
+        /// Returns the thread that publishes all later views, or null for the apply thread. A watcher that may wait needs one.
+        default @Nullable Executor publishingThread() {
+            return null;
+        }
     }
 
     public void addWatcher(Watcher watcher) {
         watchers.add(watcher);
+        if (watcher.publishingThread() instanceof Executor thread) {
+            publisher.runOn(thread);
+        }
     }
 
-    /// The topology after the last published command.
+    /// Runs the task, on any thread, once [#view] includes all commands that `meta` has published.
+    public void whenVisible(Runnable task) {
+        publisher.whenPublished(task);
+    }
+
+    /// The visible topology. It may lag behind the published commands; see [#whenVisible].
     public TopologyView view() {
         return view;
     }
@@ -183,8 +199,16 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     public void publish(long appliedOffset) {
         if (changed) {
             changed = false;
-            TopologyView next = newView();
+            publisher.submit(newView());
+        }
+    }
+
+    private void publishToWatchers(TopologyView next) {
+        try {
             publish(next, watchers.iterator());
+        } finally {
+            // A new leader deletes the queues that the view lacks, so it must never stay behind.
+            view = next;
         }
     }
 

@@ -17,6 +17,7 @@ import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
+import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.command.SessionChange;
@@ -123,6 +124,7 @@ final class MqttWorkload implements SimWorkload {
                         rpc,
                         host.platform(),
                         loop,
+                        loop,
                         new FakeQueues(host),
                         () -> 1 << 20);
         host.every(
@@ -200,12 +202,25 @@ final class MqttWorkload implements SimWorkload {
         void resume(MqttMachine.SessionContents contents) {
             if (contents.staged().isEmpty()) {
                 check(device.step != Step.PUBREC, "a staged delivery is lost");
-            } else if (contents.staged().getFirst().message() != null) {
+            } else if (contents.staged().getFirst().message() != null
+                    || contents.staged().getFirst().location() != null) {
                 check(
                         device.step == Step.RECEIVE || device.step == Step.PUBREC,
                         "a released delivery is sent again");
                 device.step = Step.PUBREC;
+                if (contents.staged().getFirst().location() instanceof LoggedMessage location) {
+                    store.readStaged(location, then(this::verifyStaged));
+                    return;
+                }
             }
+            run(device.step);
+        }
+
+        void verifyStaged(MqttApplicationMessage message) {
+            check(
+                    message.topic().equals(device.id)
+                            && new String(message.payload(), UTF_8).equals("m" + device.number),
+                    "the log has another message than was staged");
             run(device.step);
         }
 
@@ -224,7 +239,8 @@ final class MqttWorkload implements SimWorkload {
                                 new SessionChange.Stage(
                                         List.of(
                                                 delivery(device.number),
-                                                delivery(Math.max(1, device.number - 1)))),
+                                                delivery(Math.max(1, device.number - 1))),
+                                        host.random().nextInt(4) > 0),
                                 values -> {
                                     check(
                                             values.equals(List.of(1L, 0L)),
@@ -245,7 +261,7 @@ final class MqttWorkload implements SimWorkload {
 
         SessionChange.Outgoing delivery(int number) {
             return new SessionChange.Outgoing(
-                    new StagedDelivery(PACKET_ID, message(device.id, "m"), List.of()),
+                    new StagedDelivery(PACKET_ID, message(device.id, "m" + number), List.of()),
                     new SessionChange.FromQueue(device.session, 1, number));
         }
 

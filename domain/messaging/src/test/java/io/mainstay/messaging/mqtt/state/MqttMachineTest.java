@@ -15,6 +15,7 @@ import io.mainstay.messaging.mqtt.command.VhostId;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -150,6 +151,67 @@ class MqttMachineTest {
         ChangeResult result = write(limitBytes, new SessionChange.Stage(List.of(outgoing)));
         write(limitBytes, new SessionChange.CompleteOutgoing(1));
         return result;
+    }
+
+    private ChangeResult connectAndStage(long connection, int payloadBytes, boolean staysInLog) {
+        var message =
+                new MqttApplicationMessage(
+                        "t",
+                        new byte[payloadBytes],
+                        2,
+                        true,
+                        MqttApplicationMessage.NEVER,
+                        0,
+                        MqttApplicationMessage.Properties.NONE);
+        var operations =
+                Stream.of(
+                                new SessionChange.Connect(
+                                        new VhostId("/", 0),
+                                        "c" + connection,
+                                        "u",
+                                        false,
+                                        true,
+                                        1 << 20,
+                                        null),
+                                new SessionChange.Stage(
+                                        List.of(
+                                                new SessionChange.Outgoing(
+                                                        new StagedDelivery(1, message, List.of()),
+                                                        new SessionChange.FromRetained("t"))),
+                                        staysInLog),
+                                new SessionChange.Disconnect(1 << 20))
+                        .map(change -> new MqttCommand.Operation(connection, change))
+                        .toList();
+        var batch = new MqttCommand.Batch(1, 7, ++batchNumber, 20_000, operations);
+        ByteBuffer bytes = MqttCommandCodec.encode(batch);
+        MqttCommand decoded =
+                machine.decode(MqttCommandCodec.levelOf(batch), bytes, connection << 20);
+        assertThat(machine.retainsPayload(decoded)).isEqualTo(staysInLog);
+        return machine.apply(0, timeMs, decoded).reply().results().get(1);
+    }
+
+    @Test
+    void messagesInTheHeapWaitForRoomAndThoseInTheLogDoNot() {
+        assertThat(connectAndStage(1, 16_000, false).isOk()).isTrue();
+        assertThat(connectAndStage(2, 16_000, false).status()).isEqualTo(ChangeResult.Status.FULL);
+        assertThat(connectAndStage(3, 100, false).isOk()).isTrue();
+        assertThat(machine.writtenVersion()).isEqualTo(1);
+        for (int connection = 4; connection < 14; connection++) {
+            assertThat(connectAndStage(connection, 16_000, true).isOk()).isTrue();
+        }
+
+        ByteBuffer snapshot = ByteBuffer.allocate(20_000);
+        machine.snapshot(snapshot::put);
+        restored.restore(machine.writtenVersion(), snapshot.flip());
+        assertThat(restored.digest()).isEqualTo(machine.digest());
+        List<Long> connections = new ArrayList<>();
+        restored.forEachPayload(5 << 20, 8 << 20, (address, _) -> connections.add(address >> 20));
+        assertThat(connections).containsExactly(5L, 6L, 7L);
+        assertThat(restored.livePayloadBytes()).isBetween(160_000L, 161_000L);
+
+        restored.apply(0, timeMs, new MqttCommand.DropVhost(new VhostId("/", 0)));
+        assertThat(restored.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(restored.livePayloadBytes()).isZero();
     }
 
     @Test

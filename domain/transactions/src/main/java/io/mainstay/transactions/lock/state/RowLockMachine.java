@@ -32,6 +32,9 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
 
     private static final int SNAPSHOT_VERSION = 1;
 
+    /// Includes the entry of a transaction that has only this row.
+    private static final int ROW_BYTES = 440;
+
     /// A row of a database.
     public record Row(String database, String name) implements Comparable<Row> {
 
@@ -53,6 +56,11 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
 
     /// Written by the apply thread only.
     private final AtomicLong nameChars = new AtomicLong();
+
+    /// Estimates the heap of row locks from their number and [#nameChars].
+    public static long heapBytes(long rows, long chars) {
+        return rows * ROW_BYTES + chars * Character.BYTES;
+    }
 
     /// Returns the total length of the locked rows' names. Any thread.
     public long nameChars() {

@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param stores each store, by name
 /// @param buffers all pools on the heap together
 /// @param direct all pools outside the heap together
-/// @param pools each pool that holds memory, by name
+/// @param pools each pool that holds memory, by name, and its parts as `pool/owner`
 public record MemoryJson(
         long neededBytes,
         long heapUsedBytes,

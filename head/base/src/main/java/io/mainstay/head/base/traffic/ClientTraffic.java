@@ -1,6 +1,7 @@
 package io.mainstay.head.base.traffic;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.memory.MemoryPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class ClientTraffic {
     /// Recent flows, by the hash of their target. A race only causes a miss.
     private final @Nullable FlowCounter[] flows = new FlowCounter[CACHED_FLOWS];
 
+    private volatile @Nullable MemoryPool chargedPool;
+    private volatile int chargedBytes;
     private volatile ProtocolTraffic protocol;
     private volatile ClientIdentity identity = ClientIdentity.UNKNOWN;
 
@@ -135,7 +138,15 @@ public final class ClientTraffic {
 
     /// Removes the connection from the list. Later requests still count for the protocol.
     public void onClosed() {
-        protocol.onClosed(id);
+        if (protocol.onClosed(id) && chargedPool instanceof MemoryPool pool) {
+            pool.release(chargedBytes);
+        }
+    }
+
+    void charge(MemoryPool pool, int bytes) {
+        chargedBytes = bytes;
+        chargedPool = pool;
+        pool.add(bytes);
     }
 
     void sample() {

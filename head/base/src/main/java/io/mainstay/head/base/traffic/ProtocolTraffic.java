@@ -2,7 +2,9 @@ package io.mainstay.head.base.traffic;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts the traffic of one protocol on this node, over all its ports. Thread-safe.
 public final class ProtocolTraffic {
+
+    /// The heap of an idle connection of a binary protocol.
+    public static final int CONNECTION_BYTES = 4 << 10;
+
+    /// The heap that TLS adds to a connection.
+    public static final int TLS_BYTES = 10 << 10;
+
+    /// A protocol may always have this many connections.
+    private static final int RESERVED_CONNECTIONS = 64;
 
     final TrafficMonitor monitor;
     final RateCounter requests = new RateCounter();
@@ -40,11 +51,28 @@ public final class ProtocolTraffic {
         return monitor.memory;
     }
 
+    /// Returns this protocol's part of a pool that all protocols share.
+    public MemoryPool pool(PoolKind kind) {
+        return monitor.memory.pool(kind).partOf(name);
+    }
+
+    public boolean hasMemoryForConnection() {
+        return connections.get() < RESERVED_CONNECTIONS || !pool(PoolKind.CONNECTIONS).isFull();
+    }
+
     /// Lists a new connection until [ClientTraffic#onClosed].
     public ClientTraffic open(@Nullable SocketAddress remote, @Nullable SocketAddress local) {
         opened.incrementAndGet();
         connections.incrementAndGet();
         return monitor.add(this, remote, local);
+    }
+
+    /// Like the other `open`, and charges the connection's heap until it closes.
+    public ClientTraffic open(
+            @Nullable SocketAddress remote, @Nullable SocketAddress local, int heapBytes) {
+        ClientTraffic connection = open(remote, local);
+        connection.charge(pool(PoolKind.CONNECTIONS), heapBytes);
+        return connection;
     }
 
     ProtocolTraffic moveConnectionTo(String otherName) {
@@ -55,10 +83,13 @@ public final class ProtocolTraffic {
         return other;
     }
 
-    void onClosed(long id) {
-        if (monitor.remove(id)) {
+    /// Returns false if the connection was closed before.
+    boolean onClosed(long id) {
+        boolean wasOpen = monitor.remove(id);
+        if (wasOpen) {
             connections.decrementAndGet();
         }
+        return wasOpen;
     }
 
     void registerMetrics(MetricRegistry meters) {
@@ -73,6 +104,12 @@ public final class ProtocolTraffic {
                 opened::get);
         meters.gauge(
                 metric("connections", "Open client connections, by protocol."), connections::get);
+        meters.gauge(
+                metric(
+                                "memory",
+                                "Memory of connections and their buffers in the pools that protocols share, by protocol.")
+                        .withUnit("bytes"),
+                () -> monitor.memory.pools().usedBytesOf(name));
     }
 
     private Metric metric(String suffix, String description) {

@@ -12,13 +12,13 @@ import io.mainstay.head.nacos.naming.NacosServiceName;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.web.BridgeHttpClient;
 import io.mainstay.head.web.BridgeUrl;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.service.RegistryReadBarrier;
 import io.mainstay.registry.service.RegistryService;
-import io.vertx.core.Vertx;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +116,9 @@ public final class NacosBridge implements AutoCloseable {
         barrier = services.get(RegistryReadBarrier.class);
         http =
                 new BridgeHttpClient(
-                        services.get(Vertx.class), url, Map.of("User-Agent", "Mainstay"));
+                        services.get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.NACOS),
+                        url,
+                        Map.of("User-Agent", "Mainstay"));
         reconciler =
                 new BridgedServiceReconciler(
                         registry,

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.nacos.transport.NacosRoutes;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
@@ -12,7 +13,8 @@ public final class NacosConfigRoutes {
     private NacosConfigRoutes() {}
 
     public static void addTo(NacosRoutes routes, HeadContext context) {
-        Vertx vertx = context.services().get(Vertx.class);
+        Vertx vertx =
+                context.services().get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.NACOS);
         Documents documents = context.services().get(Documents.class);
         ConfigOperations operations = new ConfigOperations(documents, vertx);
         new ConfigGrpcHandler(operations).addTo(routes);

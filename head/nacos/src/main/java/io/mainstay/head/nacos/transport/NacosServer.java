@@ -11,11 +11,11 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.rpc.GrpcServer;
+import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.platform.Clock;
-import io.vertx.core.Vertx;
 
 import java.util.List;
 import java.util.Objects;
@@ -64,7 +64,13 @@ public final class NacosServer implements Head {
                         HostHeaderCheck.of(context.host(), context.loopback()));
         WebServerConfig web = WebServerConfig.of(context, port, MAX_REQUEST_BYTES);
         for (int attempt = 1; ; attempt++) {
-            WebServer http = WebServer.start(context.services().get(Vertx.class), web, router);
+            WebServer http =
+                    WebServer.start(
+                            context.services()
+                                    .get(FeatureEventLoops.class)
+                                    .of(FeatureEventLoops.Feature.NACOS),
+                            web,
+                            router);
             try {
                 GrpcServer grpc = grpcServer(context, routes, connections);
                 grpc.listenOnOnePort(GRPC_ID, context, port, http.port() + GRPC_PORT_OFFSET);
