@@ -18,7 +18,7 @@ x-environment: &environment
   MAINSTAY_NEW_PASSWORD: ${ADMIN_PASSWORD:?the password of the user admin}
   MAINSTAY_CLUSTER_SECRET: ${CLUSTER_SECRET:?the output of openssl rand -hex 16}
   MAINSTAY_CLUSTER_NODES: node1,node2,node3
-  MAINSTAY_JAVA_OPTS: -XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2
+  MAINSTAY_JAVA_OPTS: -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2
   # Kafka and RocketMQ clients on the host need other addresses than those in containers.
   MAINSTAY_KAFKA_LISTENERS: HOST://:9094
   MAINSTAY_KAFKA_LISTENER_SECURITY: HOST:SASL_PLAINTEXT

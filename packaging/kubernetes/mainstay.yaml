@@ -130,7 +130,7 @@ spec:
             - {"name":"MAINSTAY_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}}
             - {"name":"MAINSTAY_NEW_PASSWORD","valueFrom":{"secretKeyRef":{"key":"password","name":"mainstay-first-user"}}}
             - {"name":"MAINSTAY_CONFIG","value":"/etc/mainstay/mainstay.yaml"}
-            - {"name":"MAINSTAY_JAVA_OPTS","value":"-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
+            - {"name":"MAINSTAY_JAVA_OPTS","value":"-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
           ports:
             - {name: amqp, containerPort: 5672}
             - {name: apollo, containerPort: 8080}

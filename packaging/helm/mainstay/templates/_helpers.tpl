@@ -62,7 +62,7 @@ kafka-tls: 9093
   valueFrom: {secretKeyRef: {name: {{ include "mainstay.secret" . | quote }}, key: password}}
 - {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
 # Direct buffers can use as much memory as the heap. A restarted pod has a new address, so DNS is cached briefly.
-- {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
+- {name: MAINSTAY_JAVA_OPTS, value: "-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=2"}
 {{- if $isCluster }}
 - {name: MAINSTAY_CLUSTER_ADDRESS, value: "$(MAINSTAY_NODE_ID).{{ .Release.Name }}-nodes"}
 # Read from the ConfigMap, so that adding nodes restarts no pod.
