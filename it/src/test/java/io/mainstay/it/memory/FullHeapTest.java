@@ -33,14 +33,6 @@ class FullHeapTest {
     @TempDir Path home;
     private final FullStores stores = new FullStores();
 
-    static List<String> flags(int heapMib, String collector) {
-        return List.of(
-                "-Xmx" + heapMib + "m",
-                "-XX:-UseSerialGC",
-                "-XX:+Use" + collector + "GC",
-                "-XX:+ExitOnOutOfMemoryError");
-    }
-
     @ParameterizedTest
     @CsvSource({"256, Serial, KEYS", "256, G1, INSTANCES", "512, Serial, ZNODES", "512, G1, MQTT"})
     void aNodeWithFullStoresServesQueuesAndRestarts(int heapMib, String collector, StoreKind first)
@@ -48,7 +40,8 @@ class FullHeapTest {
         List<StoreKind> order = new ArrayList<>(FullStores.KINDS);
         Collections.rotate(order, -order.indexOf(first));
         try (NodeProcess node =
-                NodeProcess.start(JavaProcess.sameJava(), flags(heapMib, collector), home)) {
+                NodeProcess.start(
+                        JavaProcess.sameJava(), FullStores.jvmFlags(heapMib, collector), home)) {
             for (StoreKind kind : order) {
                 assertThat(stores.fill(kind, node)).as("the values of %s", kind).isPositive();
                 stores.assertOthersWork(node);
@@ -73,7 +66,7 @@ class FullHeapTest {
     void threeNodesFollowTheSmallestHeapEvenWhileItsNodeIsDown() throws Exception {
         AtomicInteger heapMib = new AtomicInteger(512);
         try (TestCluster<NodeProcess> cluster =
-                TestCluster.processes(home, 2, () -> flags(heapMib.get(), "G1"))) {
+                TestCluster.processes(home, 2, () -> FullStores.jvmFlags(heapMib.get(), "G1"))) {
             heapMib.set(256);
             NodeProcess small = cluster.join();
             NodeProcess large = cluster.node(1);
@@ -117,7 +110,7 @@ class FullHeapTest {
     @Test
     void aFullReplicaInstallsASnapshotOfDifferentState() throws Exception {
         try (TestCluster<NodeProcess> cluster =
-                TestCluster.processes(home, 3, () -> flags(512, "G1"))) {
+                TestCluster.processes(home, 3, () -> FullStores.jvmFlags(512, "G1"))) {
             cluster.awaitBalanced();
             NodeProcess lagging = cluster.node(3);
             stores.fill(StoreKind.ZNODES, cluster.node(1));

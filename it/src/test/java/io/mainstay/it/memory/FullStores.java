@@ -8,21 +8,23 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
 /// Fills the stores of a node or a cluster until they reject writes, and remembers what they have
 /// acknowledged.
-final class FullStores {
+public final class FullStores {
 
-    static final List<StoreKind> KINDS =
+    public static final List<StoreKind> KINDS =
             List.of(
                     StoreKind.KEYS,
                     StoreKind.ZNODES,
@@ -40,12 +42,20 @@ final class FullStores {
     private final Map<StoreKind, Integer> counts = new EnumMap<>(StoreKind.class);
     private int probes;
 
+    public static List<String> jvmFlags(int heapMib, String collector) {
+        return List.of(
+                "-Xmx" + heapMib + "m",
+                "-XX:-UseSerialGC",
+                "-XX:+Use" + collector + "GC",
+                "-XX:+ExitOnOutOfMemoryError");
+    }
+
     private static String value(int number) {
         return number + "x".repeat(VALUE_CHARS);
     }
 
     /// Returns the number of values that the store holds in the end.
-    int fill(StoreKind kind, TestNode node) throws Exception {
+    public int fill(StoreKind kind, TestNode node) throws Exception {
         int count = counts.getOrDefault(kind, 0);
         try (StoreClient client = StoreClient.open(kind, node)) {
             while (client.put("large-" + count, value(count))) {
@@ -57,7 +67,7 @@ final class FullStores {
     }
 
     /// Checks that queues work, and that each store that was not filled accepts a small write.
-    void assertOthersWork(TestNode node) throws Exception {
+    public void assertOthersWork(TestNode node) throws Exception {
         for (StoreKind kind : KINDS) {
             if (!counts.containsKey(kind)) {
                 try (StoreClient client = StoreClient.open(kind, node)) {
@@ -81,7 +91,7 @@ final class FullStores {
     }
 
     /// Reads the first and the last value of each store, and every hundredth.
-    void assertReadable(TestNode node) throws Exception {
+    public void assertReadable(TestNode node) throws Exception {
         for (var store : counts.entrySet()) {
             try (StoreClient client = StoreClient.open(store.getKey(), node)) {
                 for (int i = 0; i < store.getValue(); i++) {
@@ -97,7 +107,7 @@ final class FullStores {
         }
     }
 
-    void deleteAll(StoreKind kind, TestNode node) throws Exception {
+    public void deleteAll(StoreKind kind, TestNode node) throws Exception {
         try (StoreClient client = StoreClient.open(kind, node)) {
             for (int i = counts.remove(kind) - 1; i >= 0; i--) {
                 client.delete("large-" + i);
@@ -110,8 +120,38 @@ final class FullStores {
     }
 
     /// @param path a field of the overview's `memory`
-    static long bytes(TestNode node, String path) throws Exception {
+    public static long bytes(TestNode node, String path) throws Exception {
         return ((Number) CliJson.at(overview(node), "memory." + path)).longValue();
+    }
+
+    public static Map<?, ?> pools(TestNode node) throws Exception {
+        return (Map<?, ?>) CliJson.at(overview(node), "memory.pools");
+    }
+
+    /// Returns true, or throws with the pools that hold more than caches and connections.
+    public static boolean hasEmptyBuffers(TestNode node) throws Exception {
+        Map<?, ?> pools = pools(node);
+        if (Arrays.stream(PoolKind.values())
+                .filter(
+                        kind ->
+                                kind.branch() != PoolKind.Branch.CACHES
+                                        && kind != PoolKind.CONNECTIONS)
+                .map(PoolKind::externalName)
+                .anyMatch(pools::containsKey)) {
+            throw new IllegalStateException("Pools in use: " + pools);
+        }
+        return true;
+    }
+
+    /// Returns true once the znodes accept writes, whether or not they have room.
+    public boolean canWrite(TestNode node) throws Exception {
+        try (StoreClient client = StoreClient.open(StoreKind.ZNODES, node)) {
+            String name = "probe-" + probes++;
+            if (client.put(name, "")) {
+                client.delete(name);
+            }
+        }
+        return true;
     }
 
     static boolean hasProblem(TestNode node, String code) throws Exception {

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /// The ways in which clients hold a node's buffers: they send these bytes, and then neither send
-/// nor read. Each kind alone asks for at least half of a 256 MiB heap. The reads are of the values
+/// nor read. Most kinds alone ask for at least half of a 256 MiB heap. The reads are of the values
 /// of [FullStores].
-enum Stall {
+public enum Stall {
     HTTP_BODIES("eureka", 130),
     EUREKA_FETCHES("eureka", 50),
     NACOS_READS("nacos", 50),
@@ -19,7 +19,25 @@ enum Stall {
     STOMP_TRANSACTIONS("stomp", 10),
     STOMP_MESSAGES("stomp", 10),
     MQTT_MESSAGES("mqtt", 10),
-    ZOOKEEPER_READS("zookeeper", 10);
+    ZOOKEEPER_READS("zookeeper", 10),
+    AMQP_CONSUMERS("amqp", 40),
+    AMQP_FAN_OUT("amqp", 1),
+    AMQP_MESSAGES("amqp", 10),
+    AMQP_TRANSACTIONS("amqp", 10),
+    OPENWIRE_FRAMES("openwire", 200),
+    SEATA_FRAMES("seata", 40),
+    ADMIN_BODIES("http", 130),
+    NACOS_BODIES("nacos", 130),
+    DTM_BODIES("dtm", 130),
+    RABBITMQ_BODIES("rabbitmq", 130),
+    METRICS_HEADERS("rabbitmq-metrics", 500),
+    SPRING_CONFIG_HEADERS("spring-config", 500),
+    APOLLO_HEADERS("apollo", 500),
+    GATEWAY_HEADERS("gateway", 500),
+    GRPC_FRAMES("grpc", 500),
+    NACOS_FRAMES("nacos-grpc", 500),
+    DTM_FRAMES("dtm-grpc", 500),
+    ROCKETMQ_FRAMES("rocketmq-grpc", 500);
 
     private static final int MIB = 1 << 20;
     private static final String STOMP_CONNECT =
@@ -33,13 +51,45 @@ enum Stall {
         this.connections = connections;
     }
 
+    /// Returns the main port of the listener's head.
+    public String head() {
+        return switch (listener) {
+            case "rocketmq-broker" -> "rocketmq";
+            case "nacos-grpc" -> "nacos";
+            default -> listener;
+        };
+    }
+
     byte[] request() {
         String mebibyte = "x".repeat(MIB);
         return switch (this) {
-            case HTTP_BODIES ->
+            case HTTP_BODIES -> incompleteBody("POST /eureka/apps/A");
+            case ADMIN_BODIES -> incompleteBody("PUT /api/v1/documents/G/stalled");
+            case NACOS_BODIES -> incompleteBody("POST /nacos/v1/cs/configs");
+            case DTM_BODIES -> incompleteBody("POST /api/dtmsvr/submit");
+            case RABBITMQ_BODIES -> incompleteBody("POST /api/definitions");
+            case METRICS_HEADERS, SPRING_CONFIG_HEADERS, APOLLO_HEADERS, GATEWAY_HEADERS ->
+                    ascii("GET / HTTP/1.1\r\nHost: localhost\r\n" + "a: b\r\n".repeat(1_000));
+            // The preface, empty settings, and most of a HEADERS frame.
+            case GRPC_FRAMES, NACOS_FRAMES, DTM_FRAMES, ROCKETMQ_FRAMES ->
                     ascii(
-                            "POST /eureka/apps/A HTTP/1.1\r\nHost: h\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n"
-                                    + mebibyte.substring(1));
+                            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+                                    + "\0\0\0\4\0\0\0\0\0"
+                                    + "\0\77\0\1\4\0\0\0\1"
+                                    + "x".repeat(16_000));
+            case AMQP_CONSUMERS -> new AmqpBytes().consumeFanOut().toArray();
+            case AMQP_FAN_OUT ->
+                    new AmqpBytes().publish("amq.fanout", 3, 8 * MIB, 8 * MIB).toArray();
+            case AMQP_MESSAGES ->
+                    new AmqpBytes().publish("amq.fanout", 1, 16 * MIB, 15 * MIB).toArray();
+            case AMQP_TRANSACTIONS ->
+                    new AmqpBytes()
+                            .beginTransaction()
+                            .publish("amq.fanout", 15, MIB, MIB)
+                            .toArray();
+            case OPENWIRE_FRAMES -> ByteBuffer.allocate(MIB).putInt(MIB).array();
+            case SEATA_FRAMES ->
+                    ByteBuffer.allocate(4 * MIB).put(ascii("\332\332\1")).putInt(5 * MIB).array();
             case EUREKA_FETCHES -> get("/eureka/apps", 1);
             case NACOS_READS -> get("/nacos/v1/cs/configs?group=G&dataId=large-0", 200);
             case KAFKA_REQUESTS -> ByteBuffer.allocate(15 * MIB).putInt(16 * MIB).array();
@@ -76,6 +126,13 @@ enum Stall {
 
     private static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static byte[] incompleteBody(String request) {
+        return ascii(
+                request
+                        + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 1048576\r\n\r\n"
+                        + "x".repeat(MIB - 1));
     }
 
     private static byte[] get(String path, int times) {

@@ -11,9 +11,10 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToIntBiFunction;
 
 /// Open connections of some kinds of [Stall].
-final class StalledClients implements AutoCloseable {
+public final class StalledClients implements AutoCloseable {
 
     /// Sending ends when the node has read nothing for this long.
     private static final long QUIET_MS = 1_500;
@@ -21,15 +22,21 @@ final class StalledClients implements AutoCloseable {
     private final List<SocketChannel> sockets = new ArrayList<>();
 
     /// Returns once the node has taken what it will.
-    StalledClients(TestNode node, List<Stall> kinds) throws IOException {
+    ///
+    /// @param ports returns the port of a node's listener, or 0 to skip the listener
+    /// @param idle the number of further connections to each listener, which send nothing
+    public <N extends TestNode> StalledClients(
+            N node, ToIntBiFunction<N, String> ports, List<Stall> kinds, int idle)
+            throws IOException {
         try (Selector selector = Selector.open()) {
             for (Stall kind : kinds) {
                 byte[] request = kind.request();
-                for (int i = 0; i < kind.connections; i++) {
+                int port = ports.applyAsInt(node, kind.listener);
+                for (int i = 0; port != 0 && i < kind.connections; i++) {
                     SocketChannel socket = SocketChannel.open();
                     sockets.add(socket);
                     socket.setOption(StandardSocketOptions.SO_RCVBUF, 4 << 10);
-                    socket.connect(new InetSocketAddress(node.address(), node.port(kind.listener)));
+                    socket.connect(new InetSocketAddress(node.address(), port));
                     socket.configureBlocking(false)
                             .register(selector, SelectionKey.OP_WRITE, ByteBuffer.wrap(request));
                 }
@@ -38,6 +45,12 @@ final class StalledClients implements AutoCloseable {
             do {
                 writable = selector.select(StalledClients::send, QUIET_MS);
             } while (writable > 0);
+        }
+        for (String listener : kinds.stream().map(kind -> kind.listener).distinct().toList()) {
+            int port = ports.applyAsInt(node, listener);
+            for (int i = 0; port != 0 && i < idle; i++) {
+                sockets.add(SocketChannel.open(new InetSocketAddress(node.address(), port)));
+            }
         }
     }
 

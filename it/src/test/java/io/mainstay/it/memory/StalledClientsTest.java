@@ -6,7 +6,6 @@ import static io.mainstay.it.memory.FullStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
-import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -23,9 +22,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Scanner;
 import java.util.zip.GZIPInputStream;
 
@@ -38,7 +35,7 @@ class StalledClientsTest {
 
     private NodeProcess start(int heapMib, String collector) {
         return NodeProcess.start(
-                JavaProcess.sameJava(), FullHeapTest.flags(heapMib, collector), home);
+                JavaProcess.sameJava(), FullStores.jvmFlags(heapMib, collector), home);
     }
 
     @ParameterizedTest
@@ -54,7 +51,7 @@ class StalledClientsTest {
                             StoreKind.DOCUMENTS)) {
                 stores.fill(kind, node);
             }
-            try (var _ = new StalledClients(node, List.of(Stall.values()))) {
+            try (var _ = new StalledClients(node, NodeProcess::port, List.of(Stall.values()), 0)) {
                 System.out.println("Memory: " + CliJson.at(FullStores.overview(node), "memory"));
                 assertThat(bytes(node, "buffers.usedBytes"))
                         .isGreaterThan(bytes(node, "buffers.limitBytes") / 2);
@@ -62,21 +59,10 @@ class StalledClientsTest {
                 stores.assertReadable(node);
             }
 
-            Conditions.await("empty buffers", TIMEOUT, () -> hasEmptyBuffers(node));
+            Conditions.await("empty buffers", TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
             stores.assertOthersWork(node);
             assertThat(node.process().log()).doesNotContain("OutOfMemory", "OutOfDirectMemory");
         }
-    }
-
-    private static boolean hasEmptyBuffers(NodeProcess node) throws Exception {
-        var pools = (Map<?, ?>) CliJson.at(FullStores.overview(node), "memory.pools");
-        if (Arrays.stream(PoolKind.values())
-                .filter(kind -> kind.branch() != PoolKind.Branch.CACHES)
-                .map(PoolKind::externalName)
-                .anyMatch(pools::containsKey)) {
-            throw new IllegalStateException("Pools in use: " + pools);
-        }
-        return true;
     }
 
     @Test

@@ -40,6 +40,11 @@ public final class LoadContext {
         return nodes;
     }
 
+    /// Like [NodeProcess#port], also for the gateway, whose port opens with its first route.
+    public int port(NodeProcess node, String listener) {
+        return listener.equals("gateway") ? ports(node).gateway() : node.port(listener);
+    }
+
     ExtraPorts ports(NodeProcess node) {
         return ports.get(nodes.indexOf(node));
     }

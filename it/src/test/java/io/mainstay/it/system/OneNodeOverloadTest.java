@@ -1,0 +1,28 @@
+package io.mainstay.it.system;
+
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// See [OverloadRun].
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class OneNodeOverloadTest {
+    @ParameterizedTest
+    @CsvSource({"256, G1", "512, Serial"})
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void noOverloadStopsAnotherProtocol(
+            int heapMib,
+            String collector,
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws Exception {
+        try (OverloadRun run = new OverloadRun(directory, 1, heapMib, collector)) {
+            run.run();
+        }
+    }
+}
