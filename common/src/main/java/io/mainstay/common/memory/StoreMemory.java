@@ -2,8 +2,12 @@ package io.mainstay.common.memory;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /// The memory of one store in a [MemoryTree]. Thread-safe.
 ///
@@ -19,6 +23,7 @@ public final class StoreMemory {
     private final AtomicLong reservedBytes = new AtomicLong();
 
     private volatile LongSupplier usedBytes = () -> 0;
+    private volatile Consumer<ObjLongConsumer<String>> namespaceBytes = _ -> {};
     private volatile long configuredBytes;
     private volatile long reachableBytes;
 
@@ -35,6 +40,20 @@ public final class StoreMemory {
     /// thread, so it must only read published counters.
     public void measureWith(LongSupplier source) {
         usedBytes = source;
+    }
+
+    /// Sets the source of [#usedBytesByNamespace], which may report a namespace several times. It runs on
+    /// any thread that may block, and may scan the store.
+    public void measureNamespacesWith(Consumer<ObjLongConsumer<String>> source) {
+        namespaceBytes = source;
+    }
+
+    /// Returns the estimated heap of each namespace on this node. It may take as long as a scan of the store.
+    public SortedMap<String, Long> usedBytesByNamespace() {
+        SortedMap<String, Long> bytes = new TreeMap<>();
+        namespaceBytes.accept((namespace, more) -> bytes.merge(namespace, more, Long::sum));
+        bytes.values().removeIf(each -> each == 0);
+        return bytes;
     }
 
     /// Sets the operator's max size, which is also [reachable][#allow]; 0 for the default.

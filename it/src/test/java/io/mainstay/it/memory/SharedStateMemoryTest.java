@@ -27,6 +27,18 @@ class SharedStateMemoryTest {
     @TempDir Path home;
     private final FullStores stores = new FullStores();
 
+    private static long namespaceBytes(EmbeddedNode node, StoreKind kind) throws Exception {
+        String series =
+                "mainstay_memory_namespace_used_bytes{mainstay_namespace=\"default\",store=\"%s\"} "
+                        .formatted(kind.externalName());
+        return TestHttp.get(node.httpUrl() + "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
     @Test
     void eachFullStoreRejectsOnlyItsOwnWrites() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home, SETTING, "documents.history-bytes=1")) {
@@ -44,9 +56,11 @@ class SharedStateMemoryTest {
                 assertThat(bytes(node, used))
                         .as("%s", kind)
                         .isBetween(STATE_BYTES * 8 / 10, STATE_BYTES);
+                assertThat(namespaceBytes(node, kind))
+                        .as("the namespace's part of %s", kind)
+                        .isBetween(STATE_BYTES * 7 / 10, bytes(node, used));
                 stores.assertOthersWork(node);
                 stores.assertReadable(node);
-
                 stores.deleteAll(kind, node);
                 if (kind != StoreKind.INSTANCES) {
                     assertThat(bytes(node, used)).as("%s", kind).isLessThan(20_000);

@@ -216,9 +216,12 @@ class MqttNodeTest extends MqttCases {
         for (int i = 0; i < 10; i++) {
             publisher.publish("steady", i + padding, 2, false);
         }
+        int[] packetIds = new int[10];
         for (int i = 0; i < 10; i++) {
-            client.ack(
-                    RawMqttClient.PUBREC, expect(client, "PUBLISH steady " + i + padding + " q2"));
+            packetIds[i] = expect(client, "PUBLISH steady " + i + padding + " q2");
+        }
+        for (int packetId : packetIds) {
+            client.ack(RawMqttClient.PUBREC, packetId);
             client.ack(RawMqttClient.PUBCOMP, expect(client, "PUBREL 00"));
         }
         for (String id : holderIds) {

@@ -49,6 +49,22 @@ public final class MemoryMonitor {
                             .withLabel("store", name),
                     store::limitBytes);
         }
+        meters.gauges(
+                bytes("mainstay.memory.namespace.used", "Estimated heap of a namespace in a store"),
+                series -> {
+                    for (StoreMemory store : memory.stores()) {
+                        store.usedBytesByNamespace()
+                                .forEach(
+                                        (namespace, used) ->
+                                                series.accept(
+                                                        Map.of(
+                                                                "store",
+                                                                store.kind().externalName(),
+                                                                MetricRegistry.NAMESPACE_LABEL,
+                                                                namespace),
+                                                        used));
+                    }
+                });
         memory.pools()
                 .byKind()
                 .forEach(

@@ -3,11 +3,17 @@ package io.mainstay.configuration.service;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.command.StorageBounds;
+import io.mainstay.configuration.state.DocumentSize;
+import io.mainstay.configuration.view.DocumentEntry;
 import io.mainstay.configuration.view.DocumentView;
 
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Charges documents to the node's memory, and derives the [StorageBounds] of each command from it.
 /// Thread-safe.
@@ -25,7 +31,15 @@ final class DocumentMemory {
         current = memory.store(StoreKind.DOCUMENTS);
         current.configure(configured.maxBytes());
         current.measureWith(() -> views.get().bytes() + views.get().padding().currentBytes());
+        current.measureNamespacesWith(
+                sink -> report(views.get(), entry -> entry.current().stream(), sink));
         history = memory.store(StoreKind.DOCUMENT_HISTORY);
+        history.measureNamespacesWith(
+                sink ->
+                        report(
+                                views.get(),
+                                entry -> entry.past().stream().map(past -> past.version()),
+                                sink));
         history.configure(configured.historyBytes());
         history.measureWith(
                 () -> views.get().historyBytes() + views.get().padding().historyBytes());
@@ -49,5 +63,17 @@ final class DocumentMemory {
         return paddingBytes == 0
                 ? limitBytes
                 : Math.max(1, Math.round((double) limitBytes * bytes / (bytes + paddingBytes)));
+    }
+
+    private static void report(
+            DocumentView view,
+            Function<DocumentEntry, Stream<Document>> versions,
+            ObjLongConsumer<String> sink) {
+        view.entries()
+                .forEach(
+                        (key, entry) ->
+                                sink.accept(
+                                        key.namespace(),
+                                        versions.apply(entry).mapToLong(DocumentSize::of).sum()));
     }
 }

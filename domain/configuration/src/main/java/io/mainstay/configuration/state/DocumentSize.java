@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /// Estimates the heap of a version. Replicas evict and reject by it, so a change needs a format level.
-final class DocumentSize {
+public final class DocumentSize {
     private static final int VERSION_OVERHEAD = 600;
     private static final int GRAY_TERM_OVERHEAD = 120;
 
@@ -22,7 +22,7 @@ final class DocumentSize {
         return of(draft.key(), draft.content(), draft.metadata(), draft.gray());
     }
 
-    static long of(@Nullable Document version) {
+    public static long of(@Nullable Document version) {
         return version == null
                 ? 0
                 : of(version.key(), version.content(), version.metadata(), version.gray());

@@ -21,6 +21,7 @@ import io.mainstay.coordination.api.EnsembleMembers.EnsembleMember;
 import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.TreeQuorums;
 import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.state.NamespaceState;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -46,7 +47,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// Plugs coordination (ZooKeeper-compatible znode trees, sessions and locks) into a node. Each
 /// znode tree is stored entirely in one `SERVICES` raft group.
@@ -173,10 +176,10 @@ public final class CoordinationDomain implements Domain {
                         .toArray(CoordinationMachine[]::new);
         memory.configure(values.number(MAX_TREE));
         memory.measureWith(() -> sum(machines, CoordinationMachine::heapBytes));
-        context.platform()
-                .memory()
-                .store(StoreKind.LOCKS)
-                .measureWith(() -> sum(machines, CoordinationMachine::lockBytes));
+        memory.measureNamespacesWith(sink -> report(machines, NamespaceState::treeBytes, sink));
+        StoreMemory locks = context.platform().memory().store(StoreKind.LOCKS);
+        locks.measureWith(() -> sum(machines, CoordinationMachine::lockBytes));
+        locks.measureNamespacesWith(sink -> report(machines, NamespaceState::lockBytes, sink));
         for (TreeRuntime tree : trees.values()) {
             tree.start(
                     context.platform(),
@@ -208,6 +211,18 @@ public final class CoordinationDomain implements Domain {
     }
 
     /// Uses a plain loop, because every write that grows a store calls this.
+    private static void report(
+            CoordinationMachine[] machines,
+            ToLongFunction<NamespaceState> size,
+            ObjLongConsumer<String> sink) {
+        for (CoordinationMachine machine : machines) {
+            Stream.concat(
+                            Stream.of(machine.defaultNamespace()),
+                            machine.otherNamespaces().stream().map(machine::namespace))
+                    .forEach(state -> sink.accept(state.name(), size.applyAsLong(state)));
+        }
+    }
+
     private static long sum(
             CoordinationMachine[] machines, ToLongFunction<CoordinationMachine> size) {
         long bytes = 0;

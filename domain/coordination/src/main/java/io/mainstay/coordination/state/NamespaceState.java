@@ -47,7 +47,8 @@ public final class NamespaceState {
     private List<TreeChange> unpublished = new ArrayList<>();
     private boolean restored = true;
     private int ephemeralCount;
-    private long countedLockBytes;
+    private volatile long countedLockBytes;
+    private volatile long publishedTreeBytes;
     private ZnodeTree publishedTree = tree;
     private volatile int publishedEphemeralCount;
     private volatile boolean publishedHasExpirable;
@@ -129,6 +130,16 @@ public final class NamespaceState {
         return filters.contains(name);
     }
 
+    /// Returns the estimated heap of the znodes as last published.
+    public long treeBytes() {
+        return publishedTreeBytes;
+    }
+
+    /// Like [#treeBytes], for locks, counters and Bloom filters.
+    public long lockBytes() {
+        return countedLockBytes;
+    }
+
     /// Returns the change of the heap of locks, counters and Bloom filters since the last call.
     long takeLockGrowth() {
         long before = countedLockBytes;
@@ -205,6 +216,7 @@ public final class NamespaceState {
 
     void publish() {
         publishedTree = tree;
+        publishedTreeBytes = tree.heapBytes();
         publishedEphemeralCount = ephemeralCount;
         publishedHasExpirable = !expirablePaths.isEmpty();
         List<TreeChange> changes = unpublished;

@@ -83,6 +83,8 @@ public final class GatewayService implements Gateway {
     static GatewayService open(Threads threads, RaftGroup meta, GatewayMachine machine) {
         GatewayService service = new GatewayService(threads, meta, machine);
         service.memory.measureWith(() -> service.heapBytes);
+        service.memory.measureNamespacesWith(
+                sink -> PlanAdmission.reportNamespaces(machine.versions().getLast().plan(), sink));
         PlanVersion current = machine.versions().getLast();
         service.router = service.buildRouter(current, service.router);
         service.activeRevision = current.revision();

@@ -6,6 +6,7 @@ import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
+import io.mainstay.gateway.route.RouteNamespaces;
 
 import java.util.Collections;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 
 /// Rejects a [RoutePlan] (the gateway's complete configuration) that a node could not apply. Once
 /// it is in the raft log, every node applies it again at every start, so the check has to come
@@ -54,6 +56,16 @@ final class PlanAdmission {
     /// Estimates the heap of the stored versions and the compiled routes of the last one.
     static long heapBytes(List<PlanVersion> versions) {
         return storedBytes(versions) + builtBytes(versions.getLast().plan()) / 2;
+    }
+
+    /// Reports the heap of the current routes.
+    static void reportNamespaces(RoutePlan plan, ObjLongConsumer<String> sink) {
+        plan.routes()
+                .forEach(
+                        route ->
+                                sink.accept(
+                                        RouteNamespaces.of(route),
+                                        bytes(route) + BUILT_ROUTE_BYTES / 2));
     }
 
     private static long builtBytes(RoutePlan plan) {

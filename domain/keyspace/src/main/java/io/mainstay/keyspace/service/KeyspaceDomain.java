@@ -83,6 +83,14 @@ public final class KeyspaceDomain implements Domain {
                                 services.get(NamespaceQuota.Lookup.class)
                                         .of(Quota.REDIS_BYTES.externalName())));
         keys.measureWith(() -> node.view().keyspace().usedBytes());
+        keys.measureNamespacesWith(
+                sink ->
+                        node.localStats()
+                                .databases()
+                                .forEach(
+                                        database ->
+                                                sink.accept(
+                                                        database.namespace(), database.bytes())));
         node.start(service, services.get(ServiceRuntime.class));
         services.register(KeyspaceService.class, node);
         HealthChecks checks = services.get(HealthChecks.class);

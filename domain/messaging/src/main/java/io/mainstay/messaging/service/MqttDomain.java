@@ -5,6 +5,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -99,6 +100,16 @@ public final class MqttDomain implements Domain {
                         services.get(MemoryTree.class),
                         context.settings().number(MAX_STATE.key()),
                         () -> MqttStore.localStats(machines));
+        services.get(MemoryTree.class)
+                .store(StoreKind.MQTT)
+                .measureNamespacesWith(
+                        sink ->
+                                machines.locals()
+                                        .forEach(
+                                                replica ->
+                                                        replica.machine()
+                                                                .namespaceBytes()
+                                                                .forEach(sink)));
         store =
                 new MqttStore(
                         machines,

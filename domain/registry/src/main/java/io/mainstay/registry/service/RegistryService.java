@@ -164,6 +164,11 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         StoreMemory instances = memory.store(StoreKind.INSTANCES);
         RegistryService service = new RegistryService(platform, groups, config, probe, instances);
         instances.measureWith(service::heapBytes);
+        instances.measureNamespacesWith(
+                sink ->
+                        service.machines
+                                .values()
+                                .forEach(machine -> machine.namespaceBytes().forEach(sink)));
         int maxInstances = config.limits().maxInstances();
         if (maxInstances > RegistryLimits.DEFAULT.maxInstances()) {
             instances.allow(maxInstances * TYPICAL_INSTANCE_BYTES);

@@ -1,6 +1,7 @@
 package io.mainstay.registry.state;
 
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -56,6 +57,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private List<AppliedChanges.Entry> changes = new ArrayList<>();
     private ServiceSettingsTable settings = ServiceSettingsTable.EMPTY;
     private volatile ServiceSettingsTable publishedSettings = settings;
+    private final NamespaceBytes namespaceBytes = new NamespaceBytes();
     private long heapBytes;
     private volatile long publishedHeapBytes;
     // Read by the lease ticker.
@@ -73,6 +75,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     /// Returns the estimated heap of the published instances. Any thread.
     public long heapBytes() {
         return publishedHeapBytes;
+    }
+
+    /// Returns the heap of the applied instances.
+    public NamespaceBytes namespaceBytes() {
+        return namespaceBytes;
     }
 
     /// Returns the settings, which are at least as new as the published instances. Any thread.
@@ -270,7 +277,14 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     }
 
     private void recountHeapBytes() {
-        heapBytes = services.values().stream().mapToLong(RegisteredService::heapBytes).sum();
+        heapBytes = 0;
+        namespaceBytes.clear();
+        services.forEach((name, service) -> countHeap(name, service.heapBytes()));
+    }
+
+    private void countHeap(ServiceName name, long change) {
+        heapBytes += change;
+        namespaceBytes.add(name.namespace(), change);
     }
 
     /// Imports the protection switch.
@@ -290,9 +304,9 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private ChangeOutcome put(Kind kind, RegisteredInstance after, long offset, long timeMs) {
         ServiceName name = ServiceName.of(after.key());
         RegisteredService service = services.computeIfAbsent(name, _ -> new RegisteredService());
-        heapBytes -= service.heapBytes();
+        long bytesBefore = service.heapBytes();
         service.put(after);
-        heapBytes += service.heapBytes();
+        countHeap(name, service.heapBytes() - bytesBefore);
         service.revision = offset;
         return recordChange(name, kind, after, offset, timeMs);
     }
@@ -300,9 +314,9 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     private ChangeOutcome remove(RegisteredInstance before, long offset, long timeMs) {
         ServiceName name = ServiceName.of(before.key());
         RegisteredService service = Objects.requireNonNull(services.get(name));
-        heapBytes -= service.heapBytes();
+        long bytesBefore = service.heapBytes();
         service.remove(before.key().instanceId());
-        heapBytes += service.heapBytes();
+        countHeap(name, service.heapBytes() - bytesBefore);
         service.revision = offset;
         if (service.instances().isEmpty()) {
             services.remove(name);

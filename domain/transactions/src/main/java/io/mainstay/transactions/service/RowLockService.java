@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /// Stores the row locks of all namespaces in the [RowLockMachine] of each data raft group. Its
@@ -176,6 +178,21 @@ final class RowLockService {
         return replica == null
                 ? LockUsage.NONE
                 : new LockUsage(replica.machine().all().size(), replica.machine().nameChars());
+    }
+
+    /// Reports the heap of the locks in this node's replicas.
+    void reportNamespaces(ObjLongConsumer<String> sink) {
+        service.locals()
+                .forEach(
+                        replica ->
+                                replica.machine()
+                                        .all()
+                                        .forEach(
+                                                (row, gid) ->
+                                                        sink.accept(
+                                                                QualifiedName.namespaceOf(gid),
+                                                                RowLockMachine.heapBytes(
+                                                                        1, row.name().length()))));
     }
 
     /// Returns the locks of the cluster. Those on other nodes were counted a few seconds ago.

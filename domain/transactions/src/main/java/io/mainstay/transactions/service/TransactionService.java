@@ -5,7 +5,6 @@ import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -78,10 +77,6 @@ import java.util.stream.Stream;
 /// Created before the raft groups. Call [#start] once they run, and [#onHeadsReady] once the heads
 /// have started.
 final class TransactionService {
-    /// A transaction that retains no more is always accepted, because it displaces an ended one. Purging
-    /// those early instead would let a repeated gid run twice.
-    private static final int SMALL_RETAINED_BYTES = 4 << 10;
-
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
 
@@ -89,8 +84,7 @@ final class TransactionService {
     private final TransactionLookup lookup;
     private final RowLockService locks;
     private final TransactionConfig config;
-    private final StoreMemory openMemory;
-    private final StoreMemory endedMemory;
+    private final TransactionMemory admission;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
     private final Map<Integer, TransactionGroup> groups;
@@ -118,7 +112,6 @@ final class TransactionService {
         this.formatLevel = formatLevel;
         this.platform = platform;
         this.locks = new RowLockService(this, slots, memory.store(StoreKind.ROW_LOCKS));
-        this.openMemory = memory.store(StoreKind.TRANSACTIONS);
         this.jobs = new JobService(this, platform.clock());
         this.service =
                 TransactionGroup.newService(GroupInfo::isData, this::onChange, this::runScan);
@@ -141,10 +134,7 @@ final class TransactionService {
                                         group,
                                         discrepancyStore.localCount(id),
                                         locks.localUsage(id)));
-        openMemory.measureWith(statsCache::lastOpenBytes);
-        this.endedMemory = memory.store(StoreKind.ENDED_TRANSACTIONS);
-        endedMemory.measureWith(statsCache::lastRetainedBytes);
-        memory.store(StoreKind.ROW_LOCKS).measureWith(statsCache::lastLockBytes);
+        this.admission = new TransactionMemory(memory, statsCache, groups, locks);
     }
 
     /// Returns the services of jobs, message topics, discrepancies, transactions and row locks.
@@ -360,19 +350,10 @@ final class TransactionService {
         Optional<String> problem = TransactionValidator.validate(draft, callers);
         if (problem.isPresent()) {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
-        } else if (!ending && statsCache.openBytes() > openMemory.limitBytes()) {
-            done.accept(openBytesExceeded());
-        } else if (!ending
-                && endedMemory.usedBytes() > endedMemory.limitBytes()
-                && draft.retainedBytes() > SMALL_RETAINED_BYTES) {
-            done.accept(
-                    new Rejected(
-                            Reason.LIMIT,
-                            "Large transaction rejected: %s, or lower transactions.keep."
-                                    .formatted(
-                                            endedMemory.describeExcess(endedMemory.usedBytes()))));
         } else if (ending) {
             propose(draft.gid(), command, true, done);
+        } else if (admission.checkBegin(draft) instanceof Rejected full) {
+            done.accept(full);
         } else {
             proposeWithinQuota(draft.gid(), command, done);
         }
@@ -405,13 +386,6 @@ final class TransactionService {
                                         propose(gid, command, false, done);
                                     }
                                 });
-    }
-
-    private Rejected openBytesExceeded() {
-        return new Rejected(
-                Reason.LIMIT,
-                "Transaction rejected: %s."
-                        .formatted(openMemory.describeExcess(statsCache.openBytes())));
     }
 
     void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
@@ -476,8 +450,8 @@ final class TransactionService {
 
     private void proposeGrowth(
             String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
-        if (statsCache.openBytes() > openMemory.limitBytes()) {
-            done.accept(openBytesExceeded());
+        if (admission.checkGrowth() instanceof Rejected full) {
+            done.accept(full);
         } else {
             propose(gid, command, false, done);
         }

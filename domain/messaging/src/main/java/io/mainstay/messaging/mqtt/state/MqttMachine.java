@@ -2,6 +2,7 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.messaging.mqtt.command.BatchReply;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 
 /// The state machine of MQTT sessions, wills, retained messages and the outbox. It applies each batch of a node once and in order.
 ///
-/// Queries run on the apply thread. Other threads may only call [#stats] and [#setListener].
+/// Queries run on the apply thread. Other threads may only call [#stats], [#namespaceBytes] and [#setListener].
 public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     private static final int MAX_EXPIRED_PER_COMMAND = 10_000;
 
@@ -75,6 +76,7 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
             List<Long> rejected) {}
 
     private MqttState state = new MqttState();
+    private volatile NamespaceBytes namespaceBytes = state.namespaceBytes;
     private boolean hasChanged;
     private volatile Stats stats = computeStats();
     private volatile @Nullable Listener listener;
@@ -85,6 +87,10 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
 
     public Stats stats() {
         return stats;
+    }
+
+    public NamespaceBytes namespaceBytes() {
+        return namespaceBytes;
     }
 
     @Override
@@ -298,6 +304,7 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     protected void read(FieldReader in) {
         state = new MqttState();
         state.read(in);
+        namespaceBytes = state.namespaceBytes;
         hasChanged = true;
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.messaging.mqtt.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.SessionChange;
@@ -32,7 +33,11 @@ final class MqttState {
 
     final TreeMap<Integer, NodeLease> leases = new TreeMap<>();
     final TreeMap<VhostKey, StoredSession> sessions = new TreeMap<>();
-    final RetainedStore retained = new RetainedStore();
+
+    /// Excludes the outbox and the claims.
+    final NamespaceBytes namespaceBytes = new NamespaceBytes();
+
+    final RetainedStore retained = new RetainedStore(namespaceBytes);
     final MqttOutbox outbox = new MqttOutbox();
     final DeliveryClaims claims = new DeliveryClaims();
     final LoggedPayloads payloads = new LoggedPayloads();
@@ -84,6 +89,8 @@ final class MqttState {
     private void count(StoredSession session, long sign) {
         sessionBytes += sign * session.bytes();
         stagedBytes += sign * session.stagedBytes();
+        namespaceBytes.add(
+                session.key.vhost().namespace(), sign * (session.bytes() + session.stagedBytes()));
     }
 
     void stage(StoredSession session, StagedDelivery delivery) {

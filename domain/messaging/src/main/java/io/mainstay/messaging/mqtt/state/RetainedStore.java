@@ -2,6 +2,7 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.VhostId;
@@ -32,7 +33,12 @@ public final class RetainedStore {
     private final TreeMap<VhostKey, MqttApplicationMessage> messages = new TreeMap<>();
     private final TreeSet<Deadline> deadlines =
             new TreeSet<>(Comparator.comparingLong(Deadline::timeMs).thenComparing(Deadline::key));
+    private final NamespaceBytes namespaceBytes;
     private long bytes;
+
+    RetainedStore(NamespaceBytes namespaceBytes) {
+        this.namespaceBytes = namespaceBytes;
+    }
 
     /// Stores a message, or with an empty payload removes the topic's.
     ///
@@ -48,6 +54,7 @@ public final class RetainedStore {
         if (message.payload().length > 0) {
             messages.put(key, message);
             bytes += message.weight();
+            namespaceBytes.add(vhost.namespace(), message.weight());
             if (message.expiresMs() != MqttApplicationMessage.NEVER) {
                 deadlines.add(new Deadline(message.expiresMs(), key));
             }
@@ -59,6 +66,7 @@ public final class RetainedStore {
         MqttApplicationMessage old = messages.remove(key);
         if (old != null) {
             bytes -= old.weight();
+            namespaceBytes.add(key.vhost().namespace(), -old.weight());
             deadlines.remove(new Deadline(old.expiresMs(), key));
         }
     }

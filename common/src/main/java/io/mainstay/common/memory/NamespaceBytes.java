@@ -1,0 +1,28 @@
+package io.mainstay.common.memory;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
+
+/// Counts the heap of a state machine by namespace. One thread writes, and any may read.
+public final class NamespaceBytes {
+    private final Map<String, Long> bytes = new ConcurrentHashMap<>();
+
+    /// @param change negative for a release
+    public void add(String namespace, long change) {
+        if (change != 0) {
+            bytes.merge(
+                    namespace,
+                    change,
+                    (before, _) -> before + change == 0 ? null : before + change);
+        }
+    }
+
+    public void clear() {
+        bytes.clear();
+    }
+
+    public void forEach(ObjLongConsumer<String> action) {
+        bytes.forEach(action::accept);
+    }
+}
