@@ -8,6 +8,8 @@ const TITLES: Record<string, string> = {
   keys: "Redis keys",
   znodes: "Znodes",
   locks: "Locks, counters and Bloom filters",
+  queues: "Queues, exchanges and bindings",
+  topics: "Topics and partitions",
   routes: "Gateway routes",
   mqtt: "MQTT sessions and retained messages",
   transactions: "Open transactions",

@@ -34,4 +34,9 @@ public final class NamespaceName {
     private static boolean isAlphanumeric(char c) {
         return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9';
     }
+
+    /// Returns the namespace that a virtual host belongs to.
+    public static String ofVhost(String vhost) {
+        return vhost.equals("/") ? DEFAULT : vhost;
+    }
 }

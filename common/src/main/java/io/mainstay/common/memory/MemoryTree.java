@@ -23,7 +23,7 @@ public final class MemoryTree {
     /// The guaranteed minimum of each store, as a share of the memory for stored state.
     public static final int MINIMUM_PERCENT = 1;
 
-    private static final int SIZE_PER_FREE_BYTE = 16;
+    private static final int SIZE_PER_FREE_BYTE = 20;
 
     private final JvmMemory jvm;
     private final PoolBalancer pools;

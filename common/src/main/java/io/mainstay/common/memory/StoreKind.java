@@ -9,6 +9,8 @@ public enum StoreKind {
     KEYS("keys", "Redis keys", 1, ""),
     ZNODES("znodes", "znodes", 3, "coordination.max-tree-bytes"),
     LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
+    QUEUES("queues", "queues, exchanges and bindings", 1, ""),
+    TOPICS("topics", "topics and their partitions", 1, ""),
     ROUTES("routes", "gateway routes", 1, ""),
     MQTT("mqtt", "MQTT sessions and retained messages", 1, ""),
     TRANSACTIONS("transactions", "open global transactions", 16, ""),

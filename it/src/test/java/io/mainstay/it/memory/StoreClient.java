@@ -54,7 +54,14 @@ interface StoreClient extends AutoCloseable {
                                     "tcp://" + node.address() + ":" + node.port("mqtt"),
                                     MqttClient.generateClientId(),
                                     new MemoryPersistence()));
-            case DOCUMENT_HISTORY, LOCKS, ROUTES, TRANSACTIONS, ENDED_TRANSACTIONS, ROW_LOCKS ->
+            case DOCUMENT_HISTORY,
+                    LOCKS,
+                    QUEUES,
+                    TOPICS,
+                    ROUTES,
+                    TRANSACTIONS,
+                    ENDED_TRANSACTIONS,
+                    ROW_LOCKS ->
                     throw new IllegalArgumentException("No client for " + kind);
         };
     }

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class NamespaceState {
 
     private static final int MAX_SWEEP_CHARS = 128 << 10;
+    private static final long EMPTY_TREE_BYTES = ZnodeTree.empty().heapBytes();
     private static final ZnodeAcl READ_ONLY =
             new ZnodeAcl(List.of(new Acl(Acl.READ, AclIdentity.ANYONE)));
 
@@ -130,7 +131,7 @@ public final class NamespaceState {
         return filters.contains(name);
     }
 
-    /// Returns the estimated heap of the znodes as last published.
+    /// Returns the estimated heap of the znodes as last published, without that of an empty tree.
     public long treeBytes() {
         return publishedTreeBytes;
     }
@@ -216,7 +217,7 @@ public final class NamespaceState {
 
     void publish() {
         publishedTree = tree;
-        publishedTreeBytes = tree.heapBytes();
+        publishedTreeBytes = tree.heapBytes() - EMPTY_TREE_BYTES;
         publishedEphemeralCount = ephemeralCount;
         publishedHasExpirable = !expirablePaths.isEmpty();
         List<TreeChange> changes = unpublished;

@@ -76,7 +76,7 @@ public record QueueView(
     }
 
     static String topicNamespaceOf(String vhost) {
-        return vhost.equals("/") ? NamespaceName.DEFAULT : vhost;
+        return NamespaceName.ofVhost(vhost);
     }
 
     /// The declared queue type that clients see. All types share one engine.

@@ -2,6 +2,7 @@ package io.mainstay.topics.api;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
 
 import java.util.List;
 import java.util.Map;
@@ -98,5 +99,10 @@ public record TopicView(
     /// Returns the effective value of a numeric setting.
     public long number(TopicSetting setting) {
         return Long.parseLong(setting(setting));
+    }
+
+    /// Estimates the heap of a topic on a node that has replicas of all its partitions, without their records.
+    public static long heapBytes(String name, int partitions) {
+        return 700 + 3 * HeapSize.of(name) + 900L * partitions;
     }
 }

@@ -28,6 +28,7 @@ public final class TopicsView {
     private final TreeMap<Integer, TopicView> bySerial = new TreeMap<>();
 
     private final int created;
+    private final long heapBytes;
 
     /// Creates the view of the cluster.
     ///
@@ -52,6 +53,10 @@ public final class TopicsView {
 
     private TopicsView(int created, Map<String, TopicView> byName) {
         this.created = created;
+        this.heapBytes =
+                byName.values().stream()
+                        .mapToLong(topic -> TopicView.heapBytes(topic.name(), topic.partitions()))
+                        .sum();
         this.byName = Collections.unmodifiableMap(new TreeMap<>(byName));
         for (TopicView topic : byName.values()) {
             byId.put(topic.id(), topic);
@@ -112,5 +117,10 @@ public final class TopicsView {
     public boolean isDeleted(long partition) {
         int number = TopicView.numberOf(partition);
         return number <= created && topic(number) == null;
+    }
+
+    /// Returns the estimated heap of the topics; see [TopicView#heapBytes].
+    public long heapBytes() {
+        return heapBytes;
     }
 }

@@ -2,6 +2,8 @@ package io.mainstay.topics.service;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -66,6 +68,7 @@ final class TopicChangeService {
     private final GroupProvisioner provisioner;
     private final AssignedGroupProvisioner assignedGroups;
     private final PreferredLeaderElector elector;
+    private final StoreMemory memory;
     private final CommandWriter<TopicChangeOutcome> changes;
 
     /// The last view that was found to need no serials, or for which they were requested.
@@ -86,6 +89,13 @@ final class TopicChangeService {
             PreferredLeaderElector elector) {
         this.assignedGroups = assignedGroups;
         this.elector = elector;
+        this.memory = meta.memory().store(StoreKind.TOPICS);
+        memory.measureWith(() -> topics.view().heapBytes());
+        memory.measureNamespacesWith(
+                sink -> {
+                    TopicsView view = topics.view();
+                    view.namespaces().forEach(name -> sink.accept(name, view.in(name).heapBytes()));
+                });
         this.provisioner = provisioner;
         this.platform = platform;
         this.topics = topics;
@@ -346,12 +356,21 @@ final class TopicChangeService {
 
     private CompletableFuture<TopicChangeOutcome> propose(
             TopicChange change, TopicMetadataCommand command) {
+        long growth = growthOf(change);
+        String excess = memory.reserve(growth);
+        if (excess != null) {
+            return CompletableFuture.completedFuture(
+                    new TopicChangeOutcome.Rejected(
+                            TopicChangeOutcome.Reason.QUOTA_EXCEEDED,
+                            "Topic change rejected: " + excess));
+        }
         CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
 
         write(
                 command,
                 change instanceof TopicChange.Delete,
                 outcome -> {
+                    memory.release(growth);
                     if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)
                             && !(change instanceof TopicChange.Delete)) {
                         TopicSettingWarnings.log(topic, replicas.replicas(topic, 0).size());
@@ -365,6 +384,21 @@ final class TopicChangeService {
                                                 || change instanceof TopicChange.Grow)
                                 ? awaitOpen.apply(topic).thenApply(open -> outcome)
                                 : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// Internal topics are always admitted, because existing topics cannot be consumed without them.
+    private long growthOf(TopicChange change) {
+        TopicView current = topics.view().topic(change.name());
+        return switch (change) {
+            case TopicChange.Create create when current == null && !isInternal(change) ->
+                    TopicView.heapBytes(create.name(), create.partitions());
+            case TopicChange.Grow grow when current != null ->
+                    Math.max(
+                            0,
+                            TopicView.heapBytes("", grow.partitions())
+                                    - TopicView.heapBytes("", current.partitions()));
+            default -> 0;
+        };
     }
 
     /// Generates a random version 4 UUID (RFC 9562), so that it never equals one of Kafka's

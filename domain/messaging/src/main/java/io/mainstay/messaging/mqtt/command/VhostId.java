@@ -12,6 +12,6 @@ public record VhostId(String name, long incarnation) implements Comparable<Vhost
 
     /// Returns the namespace that the virtual host belongs to.
     public String namespace() {
-        return name.equals("/") ? NamespaceName.DEFAULT : name;
+        return NamespaceName.ofVhost(name);
     }
 }

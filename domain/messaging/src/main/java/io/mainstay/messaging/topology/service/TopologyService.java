@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.service;
 
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -58,6 +59,7 @@ public final class TopologyService implements Topology {
     private final TopologyMachine machine;
     private final RaftGroup meta;
     private final CommandWriter<TopologyOutcome> commands;
+    private final TopologyAdmission admission;
     private final int node;
     private volatile SingleReplicaPlacement placement;
     private volatile @Nullable QueuePlacer placer;
@@ -80,6 +82,8 @@ public final class TopologyService implements Topology {
         this.node = node;
         this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
+        this.admission = new TopologyAdmission(meta.memory().store(StoreKind.QUEUES));
+        machine.chargeTo(admission.memory());
     }
 
     /// Allows single-replica queues to be placed on other nodes from now on.
@@ -160,6 +164,10 @@ public final class TopologyService implements Topology {
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }
+        return admission.admit(change, view(), () -> proposeValid(change));
+    }
+
+    private CompletableFuture<TopologyOutcome> proposeValid(TopologyChange change) {
         if (change instanceof DeclareQueue queue && !queue.owner().isEmpty()) {
             owners.add(queue.owner());
         }

@@ -1,7 +1,9 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.PersistentMap;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -50,8 +52,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// The state machine in `meta` that stores virtual hosts, exchanges, queues, bindings, permissions
@@ -74,6 +78,8 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private PersistentMap<String, ImmutableVhostView> vhostViews = PersistentMap.empty();
     private VhostPermissionTable permissionView = VhostPermissionTable.NONE;
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
+    private final Map<String, Long> heapBytesByVhost = new ConcurrentHashMap<>();
+    private final AtomicLong heapBytes = new AtomicLong();
     private boolean changed;
     private volatile TopologyView view;
 
@@ -126,6 +132,16 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     /// The visible topology. It may lag behind the published commands; see [#whenVisible].
     public TopologyView view() {
         return view;
+    }
+
+    /// Charges the queues, exchanges and bindings to this store.
+    public void chargeTo(StoreMemory memory) {
+        memory.measureWith(heapBytes::get);
+        memory.measureNamespacesWith(
+                sink ->
+                        heapBytesByVhost.forEach(
+                                (vhost, bytes) ->
+                                        sink.accept(NamespaceName.ofVhost(vhost), bytes)));
     }
 
     @Override
@@ -224,6 +240,12 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private TopologyView newView() {
         for (String name : state.changedVhosts) {
             VhostState vhost = state.vhosts.get(name);
+            Long before =
+                    vhost == null
+                            ? heapBytesByVhost.remove(name)
+                            : heapBytesByVhost.put(name, vhost.heapBytes());
+            heapBytes.addAndGet(
+                    (vhost == null ? 0 : vhost.heapBytes()) - (before == null ? 0 : before));
             vhostViews =
                     vhost == null ? vhostViews.without(name) : vhostViews.with(name, vhost.view());
         }

@@ -40,6 +40,7 @@ final class VhostState {
     private PersistentMap<String, QueueView> delayQueues = PersistentMap.empty();
     private PersistentMap<BindingDestination, PersistentMap<BindingView, Long>> incoming =
             PersistentMap.empty();
+    private long heapBytes;
     private int bindingCount;
     private long lastBindingNumber;
 
@@ -86,6 +87,27 @@ final class VhostState {
         return queues;
     }
 
+    /// Estimates the heap of the queues, exchanges and bindings.
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long sizeOf(@Nullable QueueView queue) {
+        return queue == null ? 0 : TopologySizes.ofQueue(queue.name(), queue.arguments());
+    }
+
+    private static long sizeOf(@Nullable ExchangeView exchange) {
+        return exchange == null
+                ? 0
+                : TopologySizes.ofExchange(exchange.name(), exchange.arguments())
+                        + sizeOf(exchange.delayQueue());
+    }
+
+    private static long sizeOf(BindingView binding) {
+        return TopologySizes.ofBinding(
+                binding.source(), binding.destination(), binding.routingKey(), binding.arguments());
+    }
+
     int bindingCount() {
         return bindingCount;
     }
@@ -118,6 +140,7 @@ final class VhostState {
 
     void add(ExchangeView exchange) {
         ExchangeView effective = policies.applyTo(exchange);
+        heapBytes += sizeOf(effective) - sizeOf(exchange(exchange.name()));
         exchanges = exchanges.with(exchange.name(), RoutedExchange.of(effective));
         QueueView delayQueue = exchange.delayQueue();
         if (delayQueue != null) {
@@ -127,6 +150,7 @@ final class VhostState {
 
     QueueView add(QueueView queue) {
         QueueView effective = policies.applyTo(queue);
+        heapBytes += sizeOf(effective) - sizeOf(queue(queue.name()));
         queues = queues.with(queue.name(), effective);
         index.put(effective);
         return effective;
@@ -146,6 +170,7 @@ final class VhostState {
         BindingDestination destination = destination(binding);
         incoming = incoming.with(destination, bindingsTo(destination).with(binding, number));
         bindingCount++;
+        heapBytes += sizeOf(binding);
     }
 
     void remove(BindingView binding) {
@@ -159,6 +184,7 @@ final class VhostState {
         bindingsTo(new BindingDestination(queue.name(), false))
                 .keys()
                 .forEach(binding -> detach(binding, unused));
+        heapBytes -= sizeOf(queue(queue.name()));
         queues = queues.without(queue.name());
         index.remove(queue);
         removeUnusedExchanges(unused);
@@ -187,6 +213,7 @@ final class VhostState {
                 .bindings()
                 .keys()
                 .forEach(binding -> detach(binding, new ArrayDeque<>()));
+        heapBytes -= sizeOf(exchange(exchange));
         exchanges = exchanges.without(exchange);
         delayQueues = delayQueues.without(exchange);
     }
@@ -202,6 +229,7 @@ final class VhostState {
                         ? incoming.without(destination)
                         : incoming.with(destination, remaining);
         bindingCount--;
+        heapBytes -= sizeOf(binding);
         if (updated.view().autoDelete() && updated.bindings().isEmpty()) {
             unused.add(binding.source());
         }
@@ -225,6 +253,7 @@ final class VhostState {
     }
 
     void replace(QueueView before, QueueView after) {
+        heapBytes += sizeOf(after) - sizeOf(queue(after.name()));
         queues = queues.with(after.name(), after);
         index.put(after);
         for (BindingView binding : bindingsTo(new BindingDestination(after.name(), false)).keys()) {

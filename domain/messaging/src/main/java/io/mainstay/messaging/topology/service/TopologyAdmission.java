@@ -1,0 +1,70 @@
+package io.mainstay.messaging.topology.service;
+
+import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyChange.Bind;
+import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
+import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.topology.state.TopologySizes;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Reserves memory for a new queue, exchange or binding until its declaration has an outcome. Thread-safe.
+record TopologyAdmission(StoreMemory memory) {
+
+    CompletableFuture<TopologyOutcome> admit(
+            TopologyChange change,
+            TopologyView view,
+            Supplier<CompletableFuture<TopologyOutcome>> propose) {
+        long growth = growthOf(change);
+        String excess = memory.reserve(growth);
+        if (excess == null) {
+            return propose.get().whenComplete((_, _) -> memory.release(growth));
+        }
+        return exists(change, view)
+                ? propose.get()
+                : CompletableFuture.completedFuture(
+                        new TopologyOutcome.Rejected(
+                                TopologyOutcome.Reason.PRECONDITION_FAILED,
+                                "declaration rejected: " + excess));
+    }
+
+    private static long growthOf(TopologyChange change) {
+        return switch (change) {
+            case DeclareQueue queue -> TopologySizes.ofQueue(queue.name(), queue.arguments());
+            case DeclareExchange exchange ->
+                    TopologySizes.ofExchange(exchange.name(), exchange.arguments());
+            case Bind bind ->
+                    TopologySizes.ofBinding(
+                            bind.source(), bind.destination(), bind.routingKey(), bind.arguments());
+            default -> 0;
+        };
+    }
+
+    /// Clients repeat their declarations at each connect, which must work at the limit too.
+    private static boolean exists(TopologyChange change, TopologyView view) {
+        return switch (change) {
+            case DeclareQueue queue ->
+                    view.vhost(queue.vhost()) instanceof VhostView vhost
+                            && vhost.queue(queue.name()) != null;
+            case DeclareExchange exchange ->
+                    view.vhost(exchange.vhost()) instanceof VhostView vhost
+                            && vhost.exchange(exchange.name()) != null;
+            case Bind bind ->
+                    view.vhost(bind.vhost()) instanceof VhostView vhost
+                            && vhost.bindingsTo(bind.destination(), bind.toExchange()).stream()
+                                    .anyMatch(
+                                            each ->
+                                                    each.source().equals(bind.source())
+                                                            && each.routingKey()
+                                                                    .equals(bind.routingKey())
+                                                            && each.arguments()
+                                                                    .equals(bind.arguments()));
+            default -> true;
+        };
+    }
+}

@@ -1,0 +1,179 @@
+package io.mainstay.it.memory;
+
+import static io.mainstay.it.memory.FullStores.bytes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// Queues, exchanges, bindings and topics, whose heap is spread over a running node.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class DefinitionMemoryTest {
+    private static final int COUNT = 3_000;
+
+    @TempDir Path home;
+
+    private interface Step {
+        void run(int number) throws Exception;
+    }
+
+    private static Connection connect(NodeProcess node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(node.address());
+        factory.setPort(node.amqpPort());
+        return factory.newConnection();
+    }
+
+    private static Admin admin(NodeProcess node) {
+        return Admin.create(Map.of("bootstrap.servers", node.address() + ":" + node.port("kafka")));
+    }
+
+    private static List<NewTopic> topics(String prefix, int count, int partitions) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new NewTopic(prefix + i, partitions, (short) 1))
+                .toList();
+    }
+
+    private static long liveBytes(NodeProcess node) throws IOException {
+        Process jcmd =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                                Long.toString(node.process().pid()),
+                                "GC.class_histogram")
+                        .start();
+        String histogram =
+                new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    private static void assertEstimated(NodeProcess node, String name, int count, Step step)
+            throws Exception {
+        long estimate = -bytes(node, "state.usedBytes");
+        long measured = -liveBytes(node);
+        for (int i = 0; i < count; i++) {
+            step.run(i);
+        }
+        estimate += bytes(node, "state.usedBytes");
+        measured += liveBytes(node);
+        System.out.printf("%s: estimated %,d bytes, measured %,d%n", name, estimate, measured);
+        // The node's caches and history change meanwhile.
+        long noiseBytes = 500_000;
+        assertThat(estimate)
+                .as(name)
+                .isBetween(measured * 9 / 10 - noiseBytes, (measured + noiseBytes) * 3);
+    }
+
+    @Test
+    void estimatesAreAtMostTenPercentTooLow() throws Exception {
+        List<String> flags = List.of("-Xmx768m", "-XX:MarkSweepDeadRatio=0");
+        try (NodeProcess node = NodeProcess.start(JavaProcess.sameJava(), flags, home);
+                Connection connection = connect(node);
+                Admin admin = admin(node)) {
+            Channel channel = connection.createChannel();
+            channel.queueBind(
+                    channel.queueDeclare("first", true, false, false, null).getQueue(),
+                    "amq.topic",
+                    "a");
+            admin.createTopics(topics("first", 2, 2)).all().get();
+            String padding = "x".repeat(200);
+            Map<String, Object> arguments =
+                    Map.of("x-dead-letter-exchange", padding, "x-max-length", 9);
+
+            assertEstimated(
+                    node,
+                    "queues",
+                    COUNT,
+                    i -> channel.queueDeclare("q" + i, true, false, false, null));
+            assertEstimated(
+                    node,
+                    "queues with long names and arguments",
+                    COUNT,
+                    i -> channel.queueDeclare(padding + i, true, false, false, arguments));
+            assertEstimated(
+                    node,
+                    "exchanges",
+                    COUNT,
+                    i ->
+                            channel.exchangeDeclare(
+                                    padding + i,
+                                    "topic",
+                                    true,
+                                    false,
+                                    Map.of("note", padding.repeat(10))));
+            assertEstimated(
+                    node,
+                    "bindings",
+                    COUNT,
+                    i -> channel.queueBind("q" + i, "amq.direct", "k" + i));
+            assertEstimated(
+                    node,
+                    "topic bindings",
+                    COUNT,
+                    i -> channel.queueBind(padding + i, "amq.topic", i + ".word".repeat(20)));
+            assertEstimated(
+                    node,
+                    "partitions",
+                    1,
+                    _ -> admin.createTopics(topics("wide", 2, 5_000)).all().get());
+            assertEstimated(
+                    node,
+                    "topics",
+                    1,
+                    _ -> admin.createTopics(topics(padding, 2_000, 1)).all().get());
+        }
+    }
+
+    @Test
+    void aFullStoreRejectsOnlyNewDefinitions() throws Exception {
+        try (NodeProcess node = NodeProcess.start(home, "memory.state-bytes=2MiB");
+                Connection connection = connect(node);
+                Admin admin = admin(node)) {
+            Channel filling = connection.createChannel();
+            filling.queueBind(
+                    filling.queueDeclare("orders", true, false, false, null).getQueue(),
+                    "amq.direct",
+                    "a");
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < COUNT; i++) {
+                                    filling.queueDeclare("q" + i, true, false, false, null);
+                                }
+                            })
+                    .rootCause()
+                    .hasMessageContaining("memory.state-bytes");
+            assertThatThrownBy(() -> admin.createTopics(topics("wide", 1, 5_000)).all().get())
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("memory.state-bytes");
+
+            admin.createTopics(topics("small", 1, 3)).all().get();
+            new FullStores().assertOthersWork(node);
+            Channel channel = connection.createChannel();
+            channel.queueBind("orders", "amq.direct", "a");
+            for (int i = 0; i < 100; i++) {
+                channel.queueDelete("q" + i);
+            }
+            assertThat(channel.queueDeclare("later", true, false, false, null).getQueue())
+                    .isEqualTo("later");
+        }
+    }
+}
