@@ -1,6 +1,9 @@
 package io.mainstay.it.memory;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -14,8 +17,17 @@ final class AmqpBytes {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /// Begins with the login and the opening of channel 1.
-    AmqpBytes() {
+    /// Sends the credentials, which must be checked before [#open], and reads `connection.start` and `connection.tune`.
+    static void logIn(Socket socket) throws IOException {
+        socket.getOutputStream().write(new AmqpBytes().credentials().toArray());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        for (int frames = 0; frames < 2; frames++) {
+            in.skipNBytes(3);
+            in.skipNBytes(in.readInt() + 1L);
+        }
+    }
+
+    private AmqpBytes credentials() {
         out.writeBytes(ascii("AMQP\0\0\11\1"));
         method(
                 0,
@@ -25,9 +37,15 @@ final class AmqpBytes {
                 text("PLAIN"),
                 ascii("\0\0\0\14\0guest\0guest"),
                 text("en_US"));
+        return this;
+    }
+
+    /// Completes the handshake, and opens channel 1.
+    AmqpBytes open() {
         method(0, 10, 31, ByteBuffer.allocate(8).putShort((short) 1).putInt(FRAME_BYTES).array());
         method(0, 10, 40, text("/"), new byte[2]);
         method(1, 20, 10, text(""));
+        return this;
     }
 
     /// Consumes from a new exclusive queue that is bound to `amq.fanout`.

@@ -77,13 +77,14 @@ public enum Stall {
                                     + "\0\0\0\4\0\0\0\0\0"
                                     + "\0\77\0\1\4\0\0\0\1"
                                     + "x".repeat(16_000));
-            case AMQP_CONSUMERS -> new AmqpBytes().consumeFanOut().toArray();
+            case AMQP_CONSUMERS -> new AmqpBytes().open().consumeFanOut().toArray();
             case AMQP_FAN_OUT ->
-                    new AmqpBytes().publish("amq.fanout", 3, 8 * MIB, 8 * MIB).toArray();
+                    new AmqpBytes().open().publish("amq.fanout", 3, 8 * MIB, 8 * MIB).toArray();
             case AMQP_MESSAGES ->
-                    new AmqpBytes().publish("amq.fanout", 1, 16 * MIB, 15 * MIB).toArray();
+                    new AmqpBytes().open().publish("amq.fanout", 1, 16 * MIB, 15 * MIB).toArray();
             case AMQP_TRANSACTIONS ->
                     new AmqpBytes()
+                            .open()
                             .beginTransaction()
                             .publish("amq.fanout", 15, MIB, MIB)
                             .toArray();

@@ -37,6 +37,9 @@ public final class StalledClients implements AutoCloseable {
                     sockets.add(socket);
                     socket.setOption(StandardSocketOptions.SO_RCVBUF, 4 << 10);
                     socket.connect(new InetSocketAddress(node.address(), port));
+                    if (kind.listener.equals("amqp") && !logsIn(socket)) {
+                        continue;
+                    }
                     socket.configureBlocking(false)
                             .register(selector, SelectionKey.OP_WRITE, ByteBuffer.wrap(request));
                 }
@@ -51,6 +54,16 @@ public final class StalledClients implements AutoCloseable {
             for (int i = 0; port != 0 && i < idle; i++) {
                 sockets.add(SocketChannel.open(new InetSocketAddress(node.address(), port)));
             }
+        }
+    }
+
+    private static boolean logsIn(SocketChannel socket) {
+        try {
+            socket.socket().setSoTimeout(StoreClient.TIMEOUT_MS);
+            AmqpBytes.logIn(socket.socket());
+            return true;
+        } catch (IOException closedByNode) {
+            return false;
         }
     }
 

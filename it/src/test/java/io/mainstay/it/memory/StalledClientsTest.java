@@ -5,6 +5,10 @@ import static io.mainstay.it.memory.FullStores.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mainstay.cli.CliJson;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.testkit.Conditions;
@@ -24,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 
 /// Clients fill the buffers of a node whose stores are full.
@@ -61,6 +66,36 @@ class StalledClientsTest {
 
             Conditions.await("empty buffers", TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
             stores.assertOthersWork(node);
+            assertThat(node.process().log()).doesNotContain("OutOfMemory", "OutOfDirectMemory");
+        }
+    }
+
+    /// The stalled consumers ask for 960 MiB of deliveries.
+    @Test
+    void stalledAmqpConsumersAreBoundedAndMakeWayForOneThatReads() throws Exception {
+        List<Stall> stalls =
+                List.of(Stall.AMQP_CONSUMERS, Stall.AMQP_FAN_OUT, Stall.AMQP_TRANSACTIONS);
+        try (NodeProcess node = start(256, "G1");
+                var _ = new StalledClients(node, NodeProcess::port, stalls, 0)) {
+            assertThat(FullStores.pools(node).keySet())
+                    .map(Object::toString)
+                    .contains("queue-deliveries/amqp", "queue-transactions/amqp");
+            assertThat(FullStores.pools(node).toString()).doesNotContain("usedBytes=-");
+            ConnectionFactory factory = new ConnectionFactory();
+            factory.setHost(node.address());
+            factory.setPort(node.amqpPort());
+            try (Connection connection = factory.newConnection()) {
+                Channel channel = connection.createChannel();
+                String queue = channel.queueDeclare().getQueue();
+                CompletableFuture<Integer> received = new CompletableFuture<>();
+                channel.basicConsume(
+                        queue,
+                        true,
+                        (_, delivery) -> received.complete(delivery.getBody().length),
+                        _ -> {});
+                channel.basicPublish("", queue, null, new byte[1 << 20]);
+                assertThat(received).succeedsWithin(TIMEOUT.multipliedBy(2)).isEqualTo(1 << 20);
+            }
             assertThat(node.process().log()).doesNotContain("OutOfMemory", "OutOfDirectMemory");
         }
     }

@@ -139,7 +139,7 @@ final class OverloadRun implements AutoCloseable {
             printPools();
             loads.awaitProgress(
                     operation ->
-                            rows.stream()
+                            Arrays.stream(OverloadRow.values())
                                     .noneMatch(
                                             row ->
                                                     row.store != null
@@ -150,7 +150,11 @@ final class OverloadRun implements AutoCloseable {
     }
 
     private void printPools() throws Exception {
-        System.out.println("  " + FullStores.pools(target));
+        System.out.println(
+                "  "
+                        + FullStores.pools(target).keySet().stream()
+                                .filter(name -> !name.toString().startsWith("connections/"))
+                                .toList());
     }
 
     private void fillStores() throws Exception {

@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.tcp.TcpConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -128,6 +129,11 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     @Override
     public boolean failForMemory(String reason) {
         return selected != null && selected.failForMemory(reason);
+    }
+
+    @Override
+    public @Nullable MemoryPool heldDeliveryPool() {
+        return selected == null ? null : selected.heldDeliveryPool();
     }
 
     @Override

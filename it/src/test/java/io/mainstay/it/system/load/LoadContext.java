@@ -40,9 +40,13 @@ public final class LoadContext {
         return nodes;
     }
 
-    /// Like [NodeProcess#port], also for the gateway, whose port opens with its first route.
+    /// Like [NodeProcess#port], also for the ports that a node does not report at its start.
     public int port(NodeProcess node, String listener) {
-        return listener.equals("gateway") ? ports(node).gateway() : node.port(listener);
+        return switch (listener) {
+            case "gateway" -> ports(node).gateway();
+            case "nacos-grpc" -> node.port("nacos") + 1_000;
+            default -> node.port(listener);
+        };
     }
 
     ExtraPorts ports(NodeProcess node) {

@@ -109,6 +109,10 @@ final class PublishProposalBatch implements Proposal.Completion {
 
     private void notifySink(PublishSink sink, int from, int to, @Nullable List<Object> replies) {
         for (int i = from; i < to; i++) {
+            if (bytes[i] == 0) {
+                // A chunk. The sink has counted only the whole message.
+                continue;
+            }
             PublishOutcome outcome =
                     replies == null
                             ? PublishOutcome.FAILED

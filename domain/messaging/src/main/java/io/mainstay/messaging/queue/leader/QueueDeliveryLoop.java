@@ -123,6 +123,9 @@ final class QueueDeliveryLoop {
             readAhead.evict(sequence);
             left--;
         }
+        if (!readAhead.isEmpty() && !isScanning() && !hasDemand()) {
+            readAhead.evictLargeUnderPressure();
+        }
         boolean more = left == 0;
         if (left > 0) {
             messages.markAllOffered();

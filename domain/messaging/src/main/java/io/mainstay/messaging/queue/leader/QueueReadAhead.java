@@ -4,6 +4,7 @@ import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.state.QueueEntry;
+import io.mainstay.messaging.queue.state.QueueMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ final class QueueReadAhead {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReadAhead.class);
     private static final int READ_AHEAD_MESSAGES = 1_024;
     private static final long READ_AHEAD_BYTES = 1 << 20;
+    private static final int LARGE_BYTES = 64 << 10;
 
     /// The read-ahead limits are divided by these under high and critical memory pressure.
     private static final int HIGH_PRESSURE_DIVISOR = 8;
@@ -137,6 +139,22 @@ final class QueueReadAhead {
         if (evicted != null) {
             dispatcher.memory().add(-heapBytes(evicted));
         }
+    }
+
+    /// Evicts large messages if memory is short. Call it when no consumer can take one: they would
+    /// otherwise stay for as long as the consumers stall.
+    void evictLargeUnderPressure() {
+        if (!fetched.isEmpty() && dispatcher.memory().pressure() != QueueMemory.Pressure.NORMAL) {
+            fetched.entrySet().stream()
+                    .filter(each -> each.getValue().capacity() > LARGE_BYTES)
+                    .map(Map.Entry::getKey)
+                    .toList()
+                    .forEach(this::evict);
+        }
+    }
+
+    boolean isEmpty() {
+        return fetched.isEmpty();
     }
 
     /// Evicts everything, because the queue has no ready messages left.
