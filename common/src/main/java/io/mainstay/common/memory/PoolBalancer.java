@@ -18,8 +18,8 @@ public final class PoolBalancer {
     /// watermark of the memory alarm.
     public static final int HEAP_PERCENT = 75;
 
-    /// The heap of an idle node.
-    public static final long IDLE_HEAP_BYTES = 24 << 20;
+    /// The heap of an idle node that has served every protocol.
+    public static final long IDLE_HEAP_BYTES = 40 << 20;
 
     /// The pools have this fraction of the heap, however large the stored state is.
     public static final int MIN_HEAP_DIVISOR = 16;

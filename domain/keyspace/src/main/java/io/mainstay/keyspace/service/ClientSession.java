@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.ChannelReceivers;
@@ -24,6 +25,7 @@ import io.mainstay.keyspace.state.KeyspaceState;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -78,7 +80,7 @@ final class ClientSession implements KeyspaceSession {
         } else if (isReadOnly && (spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.PUBSUB))) {
             reject(noPermission(spec.name()), done);
         } else if (transaction.isOpen) {
-            if (reserve(bytes, done)) {
+            if (reserve(bytes, arguments, done)) {
                 transaction.add(spec, arguments);
                 reply(QUEUED, done);
             }
@@ -187,7 +189,7 @@ final class ClientSession implements KeyspaceSession {
     }
 
     /// Adds bytes to the transaction, or rejects the command and returns false.
-    private boolean reserve(long bytes, Consumer<Reply> done) {
+    private boolean reserve(long bytes, byte[][] arguments, Consumer<Reply> done) {
         long total = transaction.bytes + bytes;
         if (total > LargeCommands.MAX_BYTES) {
             reject(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES), done);
@@ -198,14 +200,17 @@ final class ClientSession implements KeyspaceSession {
             return false;
         }
         transaction.bytes = total;
-        node.buffers.add(bytes);
+        long padding =
+                Arrays.stream(arguments).mapToLong(each -> HeapSize.paddingOf(each.length)).sum();
+        transaction.paddingBytes += padding;
+        node.buffers.add(bytes + padding);
         return true;
     }
 
     private PendingTransaction takeTransaction() {
         PendingTransaction taken = transaction;
         transaction = new PendingTransaction();
-        node.buffers.release(taken.bytes);
+        node.buffers.release(taken.bytes + taken.paddingBytes);
         return taken;
     }
 
@@ -218,7 +223,7 @@ final class ClientSession implements KeyspaceSession {
         PendingTransaction owner = transaction;
         owner.missingWatches++;
         long bytes = SessionOperation.bytesOf(arguments);
-        if (reserve(bytes, done)) {
+        if (reserve(bytes, arguments, done)) {
             addStep(
                     Kind.LOCAL_READ,
                     bytes,
@@ -309,7 +314,7 @@ final class ClientSession implements KeyspaceSession {
     public void executeLocal(Supplier<Reply> command, Consumer<Reply> done) {
         if (!transaction.isOpen) {
             addStep(Kind.LOCAL, 0, _ -> OK, _ -> done.accept(command.get()));
-        } else if (reserve(LOCAL_COMMAND_BYTES, done)) {
+        } else if (reserve(LOCAL_COMMAND_BYTES, new byte[0][], done)) {
             transaction.addLocal(command);
             reply(QUEUED, done);
         }

@@ -19,6 +19,9 @@ final class PendingTransaction {
     final List<Invocation> invocations = new ArrayList<>();
     final List<CommandSpec> specs = new ArrayList<>();
 
+    /// See [io.mainstay.common.memory.HeapSize#paddingOf]. It counts for the pool, not for the size limit.
+    long paddingBytes;
+
     /// The head's own commands, by their position among the replies.
     private final SortedMap<Integer, Supplier<Reply>> localCommands = new TreeMap<>();
 

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessagingProtocol;
@@ -29,6 +30,7 @@ public final class ClientTransaction {
         final Set<ClientTransaction> open = new HashSet<>();
         private long items;
         private long bytes;
+        private long paddingBytes;
         private final LargeBufferAccount memory;
 
         Budget(ClientQuotas quotas, MessagingProtocol protocol) {
@@ -45,6 +47,7 @@ public final class ClientTransaction {
     private final List<Admitted> publishes = new ArrayList<>();
     private final List<Settled> settlements = new ArrayList<>();
     private long bytes;
+    private long paddingBytes;
     private boolean ended;
 
     ClientTransaction(BrokerClient client, Budget budget) {
@@ -79,12 +82,15 @@ public final class ClientTransaction {
                         + message.properties().remaining()
                         + (long) HEADER_OVERHEAD_BYTES
                                 * message.decodedProperties().headers().values().size();
-        budget.memory.growTo(budget.bytes + size);
+        long padding = HeapSize.paddingOf(message.bodyBytes());
+        budget.memory.growTo(budget.bytes + budget.paddingBytes + size + padding);
         Admitted admitted = client.publisher().admit(message, targets, false);
         publishes.add(admitted);
         size += (long) Long.BYTES * admitted.targets().size();
         bytes += size;
         budget.bytes += size;
+        paddingBytes += padding;
+        budget.paddingBytes += padding;
         budget.items++;
         return !admitted.targets().isEmpty();
     }
@@ -212,7 +218,9 @@ public final class ClientTransaction {
         budget.open.remove(this);
         budget.items -= publishes.size() + settlements.size();
         budget.bytes -= bytes;
-        budget.memory.shrinkTo(budget.bytes);
+        budget.paddingBytes -= paddingBytes;
+        paddingBytes = 0;
+        budget.memory.shrinkTo(budget.bytes + budget.paddingBytes);
         publishes.clear();
         settlements.clear();
     }

@@ -82,7 +82,7 @@ public final class RequestBodyReader {
         private final int maxBytes;
         private final Handler<byte[]> onBody;
         private final MemoryPool budget;
-        private Buffer collected = Buffer.buffer();
+        private final BodyParts collected = new BodyParts();
         private boolean done;
         private final Vertx vertx = Vertx.currentContext().owner();
         private long timer;
@@ -110,7 +110,7 @@ public final class RequestBodyReader {
             done = true;
             vertx.cancelTimer(timer);
             budget.release(collected.length());
-            collected = Buffer.buffer(0);
+            collected.clear();
         }
 
         /// Rejects a client that avoids the idle timeout by trickling bytes.
@@ -137,7 +137,7 @@ public final class RequestBodyReader {
                 HttpResponses.reject(
                         request, 503, "Too many request bodies are being received. Retry later.");
             } else {
-                collected.appendBuffer(chunk);
+                collected.append(chunk);
             }
         }
 
@@ -154,7 +154,7 @@ public final class RequestBodyReader {
             if (done) {
                 return;
             }
-            byte[] bytes = collected.getBytes();
+            byte[] bytes = collected.toArray();
             discard();
             @Nullable String encoding = request.headers().get(HttpHeaders.CONTENT_ENCODING);
             if (encoding == null || encoding.equalsIgnoreCase("identity")) {

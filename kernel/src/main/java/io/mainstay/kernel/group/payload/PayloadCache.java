@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.payload;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.MemoryPool;
 
 import java.util.ArrayDeque;
@@ -38,7 +39,7 @@ public final class PayloadCache {
 
     synchronized void add(PayloadExtent extent) {
         extents.add(extent);
-        count(extent.dataBytes() + OVERHEAD_BYTES);
+        count(heapBytesOf(extent) + OVERHEAD_BYTES);
         trim();
     }
 
@@ -60,10 +61,14 @@ public final class PayloadCache {
     /// instead of being copied until newer batches push it out.
     synchronized void evict(PayloadExtent extent) {
         if (!extent.isEvicted()) {
-            count(-extent.dataBytes());
+            count(-heapBytesOf(extent));
             extent.evict();
             evicted++;
         }
+    }
+
+    private static long heapBytesOf(PayloadExtent extent) {
+        return extent.dataBytes() + HeapSize.paddingOf(extent.dataBytes());
     }
 
     private void count(long change) {

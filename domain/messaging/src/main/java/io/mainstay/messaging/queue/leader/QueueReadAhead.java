@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
@@ -172,7 +173,7 @@ final class QueueReadAhead {
     }
 
     private static long heapBytes(ByteBuffer message) {
-        return message.capacity() + OVERHEAD_BYTES;
+        return message.capacity() + HeapSize.paddingOf(message.capacity()) + OVERHEAD_BYTES;
     }
 
     private int pressureDivisor() {
