@@ -46,7 +46,7 @@ final class MemoryReferencePage {
         %s
         ### Direct memory
 
-        These pools share %d%% of the direct memory, which equals the heap size by default.
+        These pools share %d%% of the direct memory, which equals the heap size by default, and at most %d%% less %d MiB.
 
         %s
         ## Other limits that grow with the heap
@@ -64,6 +64,8 @@ final class MemoryReferencePage {
                         pools(Branch.CACHES),
                         pools(Branch.RESERVED),
                         PoolBalancer.DIRECT_PERCENT,
+                        PoolBalancer.SMALL_DIRECT_PERCENT,
+                        PoolBalancer.IDLE_DIRECT_BYTES >> 20,
                         pools(Branch.DIRECT),
                         heapLimits());
     }

@@ -19,13 +19,18 @@ public final class PoolBalancer {
     public static final int HEAP_PERCENT = 75;
 
     /// The heap of an idle node that has served every protocol.
-    public static final long IDLE_HEAP_BYTES = 40 << 20;
+    public static final long IDLE_HEAP_BYTES = 56 << 20;
 
     /// The pools have this fraction of the heap, however large the stored state is.
     public static final int MIN_HEAP_DIVISOR = 16;
 
     /// The allocator takes about a quarter more than the pools count, and has its own reserve.
     public static final int DIRECT_PERCENT = 65;
+
+    /// On a small node that reserve matters: the pools have this share, less [#IDLE_DIRECT_BYTES].
+    public static final int SMALL_DIRECT_PERCENT = 75;
+
+    public static final long IDLE_DIRECT_BYTES = 48 << 20;
 
     /// Each pool has this fraction of its memory, however large the others are.
     public static final int GUARANTEED_DIVISOR = 256;
@@ -65,7 +70,10 @@ public final class PoolBalancer {
     }
 
     public long directLimitBytes() {
-        return jvm.directBytes() / 100 * DIRECT_PERCENT;
+        long bytes = jvm.directBytes();
+        return Math.min(
+                bytes / 100 * DIRECT_PERCENT,
+                Math.max(bytes / 4, bytes / 100 * SMALL_DIRECT_PERCENT - IDLE_DIRECT_BYTES));
     }
 
     public long directUsedBytes() {

@@ -7,7 +7,7 @@ public enum PoolKind {
             "connections",
             Branch.BUFFERS,
             2,
-            "Client connections: 4 KiB each, 6 with HTTP, 10 with gRPC, and 10 more with TLS"),
+            "Client connections: 4 KiB each, 10 with HTTP or gRPC, and 10 more with TLS"),
     PENDING_COMMANDS(
             "pending-commands",
             Branch.BUFFERS,
@@ -24,7 +24,7 @@ public enum PoolKind {
             "queue-transactions",
             Branch.BUFFERS,
             4,
-            "Open transactions of AMQP, OpenWire and STOMP"),
+            "Open transactions of AMQP 1.0, OpenWire and STOMP"),
     QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
     MQTT_FANOUT(
             "mqtt-fanout",
@@ -97,6 +97,7 @@ public enum PoolKind {
             Branch.DIRECT,
             4,
             "Unsent deliveries above 64 KiB of AMQP, OpenWire, STOMP and MQTT"),
+    AMQP_TRANSACTIONS("amqp-transactions", Branch.DIRECT, 4, "Open transactions of AMQP 0-9-1"),
     STOMP_COPIES("stomp-copies", Branch.DIRECT, 4, "Unsent topic messages above 64 KiB"),
     REDIS_BUFFERS("redis-buffers", Branch.DIRECT, 2, "Redis requests and unread replies");
 

@@ -41,7 +41,7 @@ class PoolBalancerTest {
         for (PoolKind kind : PoolKind.values()) {
             if (kind == PoolKind.CONNECTIONS) {
                 // Only a larger heap or G1 has room for its max.
-                assertThat(tree.pool(kind).limitBytes()).isGreaterThan(HEAP_BYTES / 3);
+                assertThat(tree.pool(kind).limitBytes()).isGreaterThan(HEAP_BYTES / 4);
             } else if (kind.branch() != Branch.CACHES) {
                 assertThat(tree.pool(kind).limitBytes())
                         .as("%s", kind)
@@ -80,7 +80,7 @@ class PoolBalancerTest {
 
     @Test
     void theLargestPoolIsLimitedWhileSmallerOnesGrow() {
-        store(100 * MIB);
+        store(124 * MIB - PoolBalancer.IDLE_HEAP_BYTES);
         fill(PoolKind.KAFKA_REQUESTS);
 
         assertThat(tree.pool(PoolKind.HTTP_BODIES).tryAdd(16 * MIB)).isTrue();

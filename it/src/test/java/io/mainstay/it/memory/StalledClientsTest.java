@@ -79,7 +79,7 @@ class StalledClientsTest {
                 var _ = new StalledClients(node, NodeProcess::port, stalls, 0)) {
             assertThat(FullStores.pools(node).keySet())
                     .map(Object::toString)
-                    .contains("queue-deliveries/amqp", "queue-transactions/amqp");
+                    .contains("queue-deliveries/amqp", "amqp-transactions");
             assertThat(FullStores.pools(node).toString()).doesNotContain("usedBytes=-");
             ConnectionFactory factory = new ConnectionFactory();
             factory.setHost(node.address());

@@ -83,7 +83,7 @@ final class OverloadRun implements AutoCloseable {
                 List.of(
                         "threads.data-shards=1",
                         "threads.peer-links=1",
-                        "registry.delta-window-ms=30000"));
+                        "registry.delta-window-ms=10000"));
         return all;
     }
 

@@ -138,10 +138,12 @@ public final class ClientQuotas {
         return new MemoryAccount(pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol.family()), onRoom);
     }
 
-    /// Opens the account for a connection's open transactions.
+    /// Opens the account for a connection's open transactions. Those of AMQP 0-9-1 stay in their receive buffers.
     public LargeBufferAccount newTransactionAccount(MessagingProtocol protocol) {
         return new LargeBufferAccount(
-                pool(PoolKind.QUEUE_TRANSACTIONS).partOf(protocol.family()),
+                protocol == MessagingProtocol.AMQP091
+                        ? pool(PoolKind.AMQP_TRANSACTIONS)
+                        : pool(PoolKind.QUEUE_TRANSACTIONS).partOf(protocol.family()),
                 "the open transactions");
     }
 

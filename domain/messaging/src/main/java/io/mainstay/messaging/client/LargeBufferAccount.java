@@ -34,7 +34,7 @@ public final class LargeBufferAccount {
         if (!pool.tryAdd(bytes - countedBytes, countedBytes)) {
             throw new ClientException(
                     ClientErrors.Kind.LIMIT_REACHED,
-                    "%s of all connections exceed their share of the node's heap (%s bytes): retry later"
+                    "%s of all connections exceed their share of the node's memory (%s bytes): retry later"
                             .formatted(contents, pool.limitBytes()));
         }
         countedBytes = bytes;

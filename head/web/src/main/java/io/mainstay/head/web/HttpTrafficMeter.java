@@ -18,7 +18,7 @@ import java.util.Objects;
 
 /// Counts the requests of one HTTP connection, and its responses with a status of 400 or above.
 public final class HttpTrafficMeter extends ChannelDuplexHandler {
-    private static final int CONNECTION_BYTES = 6 << 10;
+    private static final int CONNECTION_BYTES = 10 << 10;
 
     private static final AttributeKey<ClientTraffic> TRAFFIC =
             AttributeKey.valueOf(HttpTrafficMeter.class, "traffic");
