@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -49,7 +50,7 @@ final class QueueMethods {
     private void onDeclared(Done done, boolean noWait) {
         QueueView queue = Check.present(done.queue(), "declare result contains no queue");
         lastDeclared = queue.name();
-        sendDeclareOk(queue, noWait);
+        sendDeclareOk(queue, noWait, false);
     }
 
     private void declarePassive(String name, boolean noWait) throws AmqpException {
@@ -59,7 +60,7 @@ final class QueueMethods {
         }
         QueueView queue = channel.connection().client().requireAccessibleQueue(name);
         lastDeclared = name;
-        sendDeclareOk(queue, noWait);
+        sendDeclareOk(queue, noWait, true);
     }
 
     /// Reports whether a reply key has a consumer. A client can check this before it does expensive
@@ -102,7 +103,7 @@ final class QueueMethods {
         }
     }
 
-    private void sendDeclareOk(QueueView queue, boolean noWait) {
+    private void sendDeclareOk(QueueView queue, boolean noWait, boolean isPassive) {
         if (noWait) {
             return;
         }
@@ -126,10 +127,17 @@ final class QueueMethods {
                                 channel.resumeWith(
                                         MethodId.QUEUE_DECLARE,
                                         rejection,
-                                        it -> {
-                                            throw AmqpErrors.toAmqpException(
-                                                    it.reason(), it.message());
-                                        }));
+                                        it -> onInspectFailed(queue, isPassive, it)));
+    }
+
+    /// A declaration has succeeded even if another client has deleted the queue since.
+    private void onInspectFailed(
+            QueueView queue, boolean isPassive, TopologyOutcome.Rejected rejection)
+            throws AmqpException {
+        if (isPassive || rejection.reason() != TopologyOutcome.Reason.NOT_FOUND) {
+            throw AmqpErrors.toAmqpException(rejection.reason(), rejection.message());
+        }
+        channel.out().queueDeclareOk(channel.number(), queue.name(), 0, 0);
     }
 
     /// Reports 0 for streams, as RabbitMQ does. Clients take a positive count to mean that messages
