@@ -348,6 +348,11 @@ class TcpClusterTest {
             assertThat(member.groups.awaitReady(LONG)).isTrue();
             member.groups.awaitCaughtUp(LONG);
             member.groups.meta().followerAcks().listen(fetches::incrementAndGet);
+            // An election on a starved machine could not finish, because votes are synced.
+            member.groups.setTimeoutFactor(10);
+        }
+        for (ClusterNode member : members) {
+            await().atMost(LONG).until(() -> member.journal.synced() == member.journal.end());
         }
 
         syncsAllowed = new CompletableFuture<>();
