@@ -46,7 +46,7 @@ final class MemoryReferencePage {
         %s
         ### Direct memory
 
-        These pools share %d%% of the direct memory, which equals the heap size by default, and at most %d%% less %d MiB.
+        These pools share %d%% of the direct memory, which equals the heap size by default, and on a small node %d%% less %d MiB, but at least half.
 
         %s
         ## Other limits that grow with the heap

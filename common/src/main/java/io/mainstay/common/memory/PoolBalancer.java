@@ -73,7 +73,7 @@ public final class PoolBalancer {
         long bytes = jvm.directBytes();
         return Math.min(
                 bytes / 100 * DIRECT_PERCENT,
-                Math.max(bytes / 4, bytes / 100 * SMALL_DIRECT_PERCENT - IDLE_DIRECT_BYTES));
+                Math.max(bytes / 2, bytes / 100 * SMALL_DIRECT_PERCENT - IDLE_DIRECT_BYTES));
     }
 
     public long directUsedBytes() {

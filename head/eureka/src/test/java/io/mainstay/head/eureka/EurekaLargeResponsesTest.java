@@ -122,13 +122,13 @@ class EurekaLargeResponsesTest {
 
     @Test
     void theCachesShrinkWhenStoredStateNeedsTheHeap() throws Exception {
-        MemoryTree memory = new MemoryTree(JvmMemory.ofHeap(64 << 20), 0);
+        MemoryTree memory = new MemoryTree(JvmMemory.ofHeap(108 << 20), 0);
         try (EurekaHeadFixture head = start(memory, 20_000)) {
             String before = fetch(head, "apps", "application/json", "identity");
             long cachedBytes = memory.pools().heapUsedBytes();
             assertThat(cachedBytes).isGreaterThan(2L * INSTANCES * 20_000);
 
-            memory.store(StoreKind.KEYS).measureWith(() -> 64 << 20);
+            memory.store(StoreKind.KEYS).measureWith(() -> 108 << 20);
             memory.maintain();
 
             assertThat(memory.pools().heapUsedBytes()).isLessThan(cachedBytes / 2);
