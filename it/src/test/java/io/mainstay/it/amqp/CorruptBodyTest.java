@@ -92,10 +92,10 @@ class CorruptBodyTest {
         return "message <" + number + "> " + "x".repeat(1_000);
     }
 
-    /// Changes one byte of the message's body in the only file that has it.
+    /// Changes one byte of the message's body in the journal. The node replaces its snapshots meanwhile.
     private Path corruptBody() throws IOException {
         String wanted = text(CORRUPTED);
-        try (Stream<Path> paths = Files.walk(directory)) {
+        try (Stream<Path> paths = Files.walk(directory.resolve("data/journal"))) {
             List<Path> files = paths.filter(Files::isRegularFile).toList();
             for (Path file : files) {
                 // One byte is one char in this charset, so the index is the position.
