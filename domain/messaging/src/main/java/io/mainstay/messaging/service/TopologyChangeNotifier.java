@@ -21,7 +21,7 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
     private final HostedQueueGroups hosted;
     private final ClientConnectionTracker clients;
     private final TrafficCounters traffic;
-    private final Executor thread;
+    private final TopologyViewPublisher publisher;
     private final QueueDiffTracker queueTracker = new QueueDiffTracker();
 
     private volatile long revision = -1;
@@ -32,15 +32,15 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
             ClientConnectionTracker clients,
             TrafficCounters traffic,
             Executor thread) {
-        this.thread = thread;
+        this.publisher = new TopologyViewPublisher(thread);
         this.hosted = hosted;
         this.clients = clients;
         this.traffic = traffic;
     }
 
     @Override
-    public Executor publishingThread() {
-        return thread;
+    public TopologyMachine.Publisher publisher() {
+        return publisher;
     }
 
     /// Adopts the view that exists before the first change.

@@ -54,7 +54,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -74,7 +73,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private final PermissionChangeHandler permissions = new PermissionChangeHandler(state);
     private final LimitChangeHandler limits = new LimitChangeHandler(state);
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-    private final ViewPublisher publisher = new ViewPublisher(this::publishToWatchers);
+    private volatile @Nullable Publisher publisher;
     private PersistentMap<String, ImmutableVhostView> vhostViews = PersistentMap.empty();
     private VhostPermissionTable permissionView = VhostPermissionTable.NONE;
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
@@ -97,6 +96,15 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         this.view = newView();
     }
 
+    /// Publishes views away from the apply thread.
+    public interface Publisher {
+        /// @param publish may be skipped if a later one is submitted before its turn
+        void submit(Runnable publish);
+
+        /// Runs the task once all views submitted so far are published or skipped.
+        void whenPublished(Runnable task);
+    }
+
     /// Notified of new views, one at a time, but not of the view that is current at registration.
     @FunctionalInterface
     public interface Watcher {
@@ -111,22 +119,26 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         /// Called once readers can see the view.
         void onVisible(TopologyView current);
 
-        /// Returns the thread that publishes all later views, or null for the apply thread. A watcher that may wait needs one.
-        default @Nullable Executor publishingThread() {
+        /// Returns what publishes all later views, or null for the apply thread. A watcher that may wait needs one.
+        default @Nullable Publisher publisher() {
             return null;
         }
     }
 
     public void addWatcher(Watcher watcher) {
         watchers.add(watcher);
-        if (watcher.publishingThread() instanceof Executor thread) {
-            publisher.runOn(thread);
+        if (watcher.publisher() instanceof Publisher own) {
+            publisher = own;
         }
     }
 
     /// Runs the task, on any thread, once [#view] includes all commands that `meta` has published.
     public void whenVisible(Runnable task) {
-        publisher.whenPublished(task);
+        if (publisher instanceof Publisher current) {
+            current.whenPublished(task);
+        } else {
+            task.run();
+        }
     }
 
     /// The visible topology. It may lag behind the published commands; see [#whenVisible].
@@ -215,7 +227,12 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     public void publish(long appliedOffset) {
         if (changed) {
             changed = false;
-            publisher.submit(newView());
+            TopologyView next = newView();
+            if (publisher instanceof Publisher current) {
+                current.submit(() -> publishToWatchers(next));
+            } else {
+                publishToWatchers(next);
+            }
         }
     }
 

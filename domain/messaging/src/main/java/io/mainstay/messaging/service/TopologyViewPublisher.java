@@ -1,6 +1,6 @@
-package io.mainstay.messaging.topology.state;
+package io.mainstay.messaging.service;
 
-import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,31 +9,25 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /// Publishes topology views in order on another thread, which may wait for data shards. A view that
 /// is replaced before its turn is skipped. Thread-safe.
-final class ViewPublisher {
-    private static final Logger LOG = LoggerFactory.getLogger(ViewPublisher.class);
+final class TopologyViewPublisher implements TopologyMachine.Publisher {
+    private static final Logger LOG = LoggerFactory.getLogger(TopologyViewPublisher.class);
 
-    private final Consumer<TopologyView> publish;
-    private volatile Executor executor = Runnable::run;
+    private final Executor executor;
 
     // Guarded by this.
-    private @Nullable TopologyView pending;
+    private @Nullable Runnable pending;
     private List<Runnable> waiters = new ArrayList<>();
     private boolean isRunning;
 
-    ViewPublisher(Consumer<TopologyView> publish) {
-        this.publish = publish;
+    TopologyViewPublisher(Executor executor) {
+        this.executor = executor;
     }
 
-    /// Until this is called, the caller of [#submit] publishes.
-    void runOn(Executor thread) {
-        executor = thread;
-    }
-
-    void submit(TopologyView next) {
+    @Override
+    public void submit(Runnable next) {
         synchronized (this) {
             pending = next;
             if (isRunning) {
@@ -44,8 +38,8 @@ final class ViewPublisher {
         executor.execute(this::drain);
     }
 
-    /// Runs the task once all views submitted so far are published or skipped.
-    void whenPublished(Runnable task) {
+    @Override
+    public void whenPublished(Runnable task) {
         synchronized (this) {
             if (isRunning) {
                 waiters.add(task);
@@ -57,7 +51,7 @@ final class ViewPublisher {
 
     private void drain() {
         while (true) {
-            TopologyView next;
+            Runnable next;
             List<Runnable> due;
             synchronized (this) {
                 if (pending == null && waiters.isEmpty()) {
@@ -70,9 +64,9 @@ final class ViewPublisher {
                 waiters = new ArrayList<>();
             }
             if (next != null) {
-                runOrLog(() -> publish.accept(next));
+                runOrLog(next);
             }
-            due.forEach(ViewPublisher::runOrLog);
+            due.forEach(TopologyViewPublisher::runOrLog);
         }
     }
 
