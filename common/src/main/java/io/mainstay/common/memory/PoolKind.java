@@ -97,7 +97,11 @@ public enum PoolKind {
             Branch.DIRECT,
             4,
             "Unsent deliveries above 64 KiB of AMQP, OpenWire, STOMP and MQTT"),
-    AMQP_TRANSACTIONS("amqp-transactions", Branch.DIRECT, 4, "Open transactions of AMQP 0-9-1"),
+    AMQP_TRANSACTIONS(
+            "amqp-transactions",
+            Branch.DIRECT,
+            4,
+            "Open transactions of AMQP 0-9-1, counted twice"),
     STOMP_COPIES("stomp-copies", Branch.DIRECT, 4, "Unsent topic messages above 64 KiB"),
     REDIS_BUFFERS("redis-buffers", Branch.DIRECT, 2, "Redis requests and unread replies");
 

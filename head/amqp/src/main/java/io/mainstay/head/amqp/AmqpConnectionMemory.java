@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Charges the large deliveries and the open transactions of one connection to the pools that all
 /// queue protocols use. Confined to the event loop.
 final class AmqpConnectionMemory {
+    /// A message retains its receive buffers, which are half full on average.
+    private static final int PINNED_PER_BYTE = 2;
+
     private final MemoryAccount deliveries;
     private final LargeBufferAccount transactions;
     private long unflushedBytes;
@@ -64,7 +67,7 @@ final class AmqpConnectionMemory {
     void growTransactions(long bytes) throws AmqpException {
         try {
             if (!isClosed) {
-                transactions.growTo(transactionBytes + bytes);
+                transactions.growTo(PINNED_PER_BYTE * (transactionBytes + bytes));
             }
             transactionBytes += bytes;
         } catch (ClientException full) {
@@ -75,7 +78,7 @@ final class AmqpConnectionMemory {
 
     void shrinkTransactions(long bytes) {
         transactionBytes -= bytes;
-        transactions.shrinkTo(transactionBytes);
+        transactions.shrinkTo(PINNED_PER_BYTE * transactionBytes);
     }
 
     void close() {

@@ -35,6 +35,10 @@ final class BufferGuard extends ReadGate {
 
     static final int STALL_SECONDS = 10;
 
+    /// The time for which the protocol may pause a large client while the pool is full. The pause may
+    /// be for a memory alarm that only the end of this client would clear.
+    static final int PAUSE_SECONDS = 20;
+
     /// The time for which a client may stall in its turn while others wait for it.
     static final int TURN_SECONDS = 3;
 
@@ -53,6 +57,7 @@ final class BufferGuard extends ReadGate {
     private long bytesAtLastProgress;
     private long lastInputBytes;
     private int stalledSeconds;
+    private int pausedSeconds;
     private boolean isDisconnected;
 
     BufferGuard(String protocol, TcpConnection connection, ConnectionMemory memory) {
@@ -146,6 +151,16 @@ final class BufferGuard extends ReadGate {
         Channel channel = context.channel();
         // A client cannot complete its input while the protocol applies backpressure.
         boolean waitsForNode = channel.isWritable() && !channel.config().isAutoRead();
+        pausedSeconds = waitsForNode && !isWaiting() && pool.isFull() ? pausedSeconds + 1 : 0;
+        if (pausedSeconds >= PAUSE_SECONDS
+                && countedBytes > 0
+                && memory.isAboveAverage(countedBytes)) {
+            disconnect(
+                    context,
+                    "buffer memory is full, and it holds %d bytes of a request that the node cannot accept now"
+                            .formatted(bytes));
+            return;
+        }
         if (bytes <= UNCOUNTED_BYTES || waitsForNode) {
             stalledSeconds = 0;
             if (throttle != null && throttle.hasTurn()) {

@@ -246,6 +246,18 @@ class ConnectionGuardsTest {
     }
 
     @Test
+    void aPausedClientIsClosedOnlyWhileItKeepsThePoolFull() {
+        Client paused = new Client(true).send(2 * MIB);
+        paused.channel.config().setAutoRead(false);
+        pass(2 * BufferGuard.PAUSE_SECONDS, paused);
+        assertThat(paused.channel.isOpen()).isTrue();
+
+        memory.held().add(2 * MIB);
+        pass(BufferGuard.PAUSE_SECONDS, paused);
+        assertThat(paused.channel.isOpen()).isFalse();
+    }
+
+    @Test
     void whileMemoryIsFullLargeRequestsAreReadInTurn() {
         memory.held().add(6 * MIB);
         Client first = new Client(true).send(MIB);
