@@ -27,8 +27,7 @@ class BusySystemTest {
                                 LoadCatalog.ROCKETMQ_4,
                                 LoadCatalog.ROCKETMQ_5,
                                 LoadCatalog.REDIS),
-                        EnumSet.complementOf(
-                                EnumSet.of(SystemFault.FULL_DISK, SystemFault.OVERLOAD)))
+                        EnumSet.complementOf(EnumSet.of(SystemFault.FULL_DISK)))
                 .run(directory, Path.of("target", "faults-busy.html"));
     }
 }
