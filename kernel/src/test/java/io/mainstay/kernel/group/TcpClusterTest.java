@@ -341,6 +341,8 @@ class TcpClusterTest {
 
     @Test
     void heartbeatsDoNotWaitForTheSyncOfAnotherGroup() throws Exception {
+        // Otherwise the bulk write makes meta take a snapshot, whose record is its own to sync.
+        snapshotEntries = 16 << 20;
         start(true);
         ClusterNode leader = leader();
         AtomicInteger fetches = new AtomicInteger();
@@ -348,11 +350,6 @@ class TcpClusterTest {
             assertThat(member.groups.awaitReady(LONG)).isTrue();
             member.groups.awaitCaughtUp(LONG);
             member.groups.meta().followerAcks().listen(fetches::incrementAndGet);
-            // An election on a starved machine could not finish, because votes are synced.
-            member.groups.setTimeoutFactor(10);
-        }
-        for (ClusterNode member : members) {
-            await().atMost(LONG).until(() -> member.journal.synced() == member.journal.end());
         }
 
         syncsAllowed = new CompletableFuture<>();
