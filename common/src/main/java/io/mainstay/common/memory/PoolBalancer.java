@@ -14,9 +14,9 @@ import java.util.Map;
 /// a pool may be used under any lock.
 public final class PoolBalancer {
 
-    /// The share of the tenured heap for stored state and pools together. It is below the default
-    /// watermark of the memory alarm.
-    public static final int HEAP_PERCENT = 75;
+    /// The share of the tenured heap for stored state and pools together. It is below the level at
+    /// which the memory alarm clears by default.
+    public static final int HEAP_PERCENT = 73;
 
     /// The heap of an idle node that has served every protocol.
     public static final long IDLE_HEAP_BYTES = 56 << 20;
@@ -32,6 +32,13 @@ public final class PoolBalancer {
 
     public static final long IDLE_DIRECT_BYTES = 48 << 20;
 
+    /// The share of direct memory for the pools and the allocator's measured overhead together. It is
+    /// below the level at which the memory alarm clears by default.
+    public static final int ALLOCATED_DIRECT_PERCENT = 68;
+
+    /// The direct pools have this fraction of the memory, however large that overhead is.
+    public static final int MIN_DIRECT_DIVISOR = 4;
+
     /// Each pool has this fraction of its memory, however large the others are.
     public static final int GUARANTEED_DIVISOR = 256;
 
@@ -44,7 +51,10 @@ public final class PoolBalancer {
 
     private final JvmMemory jvm;
     private final Map<PoolKind, MemoryPool> pools = new EnumMap<>(PoolKind.class);
+    private final TurnQueue directTurns = new TurnQueue();
     private volatile long stateBytes;
+    private volatile long directOverheadBytes;
+    private volatile boolean isDirectShort;
 
     PoolBalancer(JvmMemory jvm) {
         this.jvm = jvm;
@@ -71,13 +81,34 @@ public final class PoolBalancer {
 
     public long directLimitBytes() {
         long bytes = jvm.directBytes();
-        return Math.min(
-                bytes / 100 * DIRECT_PERCENT,
-                Math.max(bytes / 2, bytes / 100 * SMALL_DIRECT_PERCENT - IDLE_DIRECT_BYTES));
+        long plannedBytes =
+                Math.min(
+                        bytes / 100 * DIRECT_PERCENT,
+                        Math.max(
+                                bytes / 2, bytes / 100 * SMALL_DIRECT_PERCENT - IDLE_DIRECT_BYTES));
+        long leftBytes = bytes / 100 * ALLOCATED_DIRECT_PERCENT - directOverheadBytes;
+        return Math.clamp(leftBytes, bytes / MIN_DIRECT_DIVISOR, plannedBytes);
+    }
+
+    /// Reports the direct memory that the process has allocated. What the pools do not count, such as
+    /// the allocator's fragmentation and the buffers of TLS and of the peer links, lowers their limit.
+    public void onDirectMeasured(long allocatedBytes) {
+        directOverheadBytes = Math.max(0, allocatedBytes - directUsedBytes());
     }
 
     public long directUsedBytes() {
         return usedBytes(true);
+    }
+
+    /// Whether the direct pools together leave too little for one more request of each protocol.
+    public boolean isDirectShort() {
+        return isDirectShort;
+    }
+
+    /// Returns the queue for the one request of all protocols that may exceed its pool while
+    /// [#isDirectShort].
+    public TurnQueue directTurns() {
+        return directTurns;
     }
 
     /// Returns the memory in all [parts][MemoryPool#partOf] of one owner.
@@ -115,6 +146,7 @@ public final class PoolBalancer {
                 freeHeap -= bytes;
             }
         }
+        isDirectShort = freeDirect < directLimitBytes() / 100 * (100 - BUFFER_PERCENT);
         index = 0;
         for (Map.Entry<PoolKind, MemoryPool> entry : pools.entrySet()) {
             long free = isDirect(entry.getKey()) ? freeDirect : freeHeap;

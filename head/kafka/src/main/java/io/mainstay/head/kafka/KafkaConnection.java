@@ -172,6 +172,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                 new KafkaRequestDecoder(
                         dispatcher.config().maxRequestBytes(),
                         dispatcher.requestMemory(),
+                        dispatcher.socketBuffers(),
                         this::isAuthenticated,
                         () -> resume(pipeline.context(this)));
         pipeline.addLast(decoder);

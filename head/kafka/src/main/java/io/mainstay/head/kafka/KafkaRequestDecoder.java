@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.ReservationQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,6 +45,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
 
     private final int maxBytes;
     private final ReservationQueue memory;
+    private final MemoryPool socketBuffers;
     private final BooleanSupplier authenticated;
     private final Runnable resume;
     private State state = State.NONE;
@@ -55,12 +57,18 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
 
     private int bytesAtLastCheck;
 
+    /// @param socketBuffers counts the direct buffer of an incomplete large request
     /// @param resume called when [#isPaused] has become false, except in [#onIdle]
     KafkaRequestDecoder(
-            int maxBytes, ReservationQueue memory, BooleanSupplier authenticated, Runnable resume) {
+            int maxBytes,
+            ReservationQueue memory,
+            MemoryPool socketBuffers,
+            BooleanSupplier authenticated,
+            Runnable resume) {
         super(maxBytes, 0, Integer.BYTES, 0, Integer.BYTES);
         this.maxBytes = maxBytes;
         this.memory = memory;
+        this.socketBuffers = socketBuffers;
         this.authenticated = authenticated;
         this.resume = resume;
     }
@@ -106,12 +114,14 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
             in.skipBytes(Integer.BYTES);
             request = context.alloc().directBuffer(length, length);
             partial = request;
+            socketBuffers.add(length);
         }
         request.writeBytes(in, Math.min(in.readableBytes(), request.writableBytes()));
         if (request.isWritable()) {
             return null;
         }
         partial = null;
+        socketBuffers.release(request.capacity());
         state = State.HANDLING;
         return request;
     }
@@ -182,6 +192,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
         if (partial != null) {
+            socketBuffers.release(partial.capacity());
             partial.release();
             partial = null;
         }

@@ -40,6 +40,7 @@ final class KafkaRequestDispatcher {
     private final ResponseMemory responseMemory;
     private final ReservationQueue produceMemory;
     private final ReservationQueue requestMemory;
+    private final MemoryPool socketBuffers;
     private final MemoryPool parsedMemory;
 
     private record NamespaceHandlers(
@@ -51,6 +52,7 @@ final class KafkaRequestDispatcher {
         this.responseMemory = new ResponseMemory(memory.pool(PoolKind.KAFKA_FETCHES));
         this.produceMemory = new ReservationQueue(memory.pool(PoolKind.KAFKA_PRODUCE));
         this.requestMemory = new ReservationQueue(memory.pool(PoolKind.KAFKA_LARGE_REQUESTS));
+        this.socketBuffers = memory.pool(PoolKind.SOCKET_BUFFERS).partOf("kafka");
         this.parsedMemory = memory.pool(PoolKind.KAFKA_REQUESTS);
         TopicNamespaces namespaces = services.get(TopicNamespaces.class);
         this.versions = new KafkaVersionTable(namespaces.in(NamespaceName.DEFAULT).transactions());
@@ -87,6 +89,10 @@ final class KafkaRequestDispatcher {
 
     ReservationQueue produceMemory() {
         return produceMemory;
+    }
+
+    MemoryPool socketBuffers() {
+        return socketBuffers;
     }
 
     ReservationQueue requestMemory() {

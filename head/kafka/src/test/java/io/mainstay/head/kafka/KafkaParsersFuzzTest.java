@@ -49,6 +49,7 @@ class KafkaParsersFuzzTest {
                         new KafkaRequestDecoder(
                                 100 << 20,
                                 new ReservationQueue(MemoryPool.withLimit(1 << 20)),
+                                MemoryPool.withLimit(1 << 20),
                                 () -> false,
                                 () -> {}));
         // Heap buffers count against the fuzzer's cap.

@@ -26,13 +26,17 @@ class KafkaRequestDecoderTest {
 
     private final ReservationQueue memory = new ReservationQueue(MemoryPool.withLimit(3 << 20));
 
+    private final MemoryPool buffers = MemoryPool.withLimit(MAX);
+
     private final class Client {
         final KafkaRequestDecoder decoder;
         final EmbeddedChannel channel;
         int resumed;
 
         Client(boolean authenticated) {
-            decoder = new KafkaRequestDecoder(MAX, memory, () -> authenticated, () -> resumed++);
+            decoder =
+                    new KafkaRequestDecoder(
+                            MAX, memory, buffers, () -> authenticated, () -> resumed++);
             channel = new EmbeddedChannel(decoder);
             channel.freezeTime();
         }
@@ -120,5 +124,17 @@ class KafkaRequestDecoderTest {
             client.decoder.onIdle();
         }
         assertThat(received).containsExactlyElementsOf(sent);
+    }
+
+    @Test
+    void theBufferOfALargeRequestIsCountedUntilItIsCompleteOrItsClientHasGone() {
+        Client client = new Client(true).beginLarge();
+        assertThat(buffers.usedBytes()).isEqualTo(LARGE);
+        client.finishLarge();
+        assertThat(buffers.usedBytes()).isZero();
+
+        client.decoder.onIdle();
+        client.beginLarge().channel.close();
+        assertThat(buffers.usedBytes()).isZero();
     }
 }

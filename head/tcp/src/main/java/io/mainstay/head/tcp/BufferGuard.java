@@ -163,13 +163,12 @@ final class BufferGuard extends ReadGate {
         }
         if (bytes <= UNCOUNTED_BYTES || waitsForNode) {
             stalledSeconds = 0;
-            if (throttle != null && throttle.hasTurn()) {
+            if (throttle != null && throttle.hasTurn() && !throttle.isPaused()) {
                 throttle.stop();
             }
             return;
         }
-        boolean blocksOthers =
-                throttle != null && throttle.hasTurn() && memory.turns().hasWaiters();
+        boolean blocksOthers = throttle != null && throttle.blocksOthers();
         boolean isExcessive =
                 (countedBytes > 0
                                 && pool.usedBytes() > pool.limitBytes() / 2

@@ -2,7 +2,9 @@ package io.mainstay.head.tcp;
 
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.memory.TurnQueue;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,6 +21,7 @@ final class ConnectionMemory {
     private static final long MIN_EXCESS_BYTES = 16 << 20;
 
     private final long directBytes;
+    private final PoolBalancer pools;
     private final MemoryPool login;
     private final MemoryPool allHeld;
     private final MemoryPool held;
@@ -29,6 +32,7 @@ final class ConnectionMemory {
 
     ConnectionMemory(MemoryTree memory, String protocol) {
         directBytes = memory.jvm().directBytes();
+        pools = memory.pools();
         login = memory.pool(PoolKind.LOGIN_INPUT).partOf(protocol);
         allHeld = memory.pool(PoolKind.SOCKET_BUFFERS);
         held = allHeld.partOf(protocol);
@@ -78,5 +82,14 @@ final class ConnectionMemory {
     /// Returns the queue in which connections wait for their turn while that pool is full.
     TurnQueue turns() {
         return turns;
+    }
+
+    /// Whether a connection that has this server's turn also needs that of the node.
+    boolean requiresNodeTurn() {
+        return pools.isDirectShort();
+    }
+
+    TurnQueue nodeTurns() {
+        return pools.directTurns();
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.head.tcp;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.TurnQueue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,9 @@ import java.util.concurrent.RejectedExecutionException;
 
 /// Pauses a connection within a large request while the memory for socket buffers is full. Only a
 /// complete request frees its memory, so the connections of a server take turns: one of them
-/// always continues. Confined to the event loop.
+/// always continues. While the node's direct memory is short, the servers take turns too.
+/// Confined to the event loop.
 final class InputThrottle {
-
     /// The memory that a connection takes before it can be paused again.
     private static final int RESUMED_BYTES = 256 << 10;
 
@@ -19,8 +20,9 @@ final class InputThrottle {
     private final Executor loop;
     private final Runnable onResumed;
     private final Runnable onRoom = () -> execute(this::resume);
-    private @Nullable Turn turn;
-    private boolean hasTurn;
+
+    private @Nullable Turn serverTurn;
+    private @Nullable Turn nodeTurn;
     private long inputBytes;
 
     /// @param onResumed runs on `loop` when [#isPaused] may have become false
@@ -31,11 +33,21 @@ final class InputThrottle {
     }
 
     boolean isPaused() {
-        return turn != null && !hasTurn;
+        return (serverTurn != null && !serverTurn.isGranted)
+                || (nodeTurn != null && !nodeTurn.isGranted);
     }
 
+    /// Whether it has its server's turn. It may still wait for the node's.
     boolean hasTurn() {
-        return hasTurn;
+        return serverTurn != null && serverTurn.isGranted;
+    }
+
+    /// Whether other connections wait until this one has completed its request.
+    boolean blocksOthers() {
+        return hasTurn()
+                && !isPaused()
+                && (memory.turns().hasWaiters()
+                        || (nodeTurn != null && memory.nodeTurns().hasWaiters()));
     }
 
     /// Call it after a read, so that a client that sends nothing never counts as paused.
@@ -47,26 +59,41 @@ final class InputThrottle {
             stop();
         }
         inputBytes = bytes;
-        if (bytes == 0 || turn != null || !pool.isFull()) {
+        if (bytes == 0 || !pool.isFull()) {
             return;
         }
-        // A release that comes first is noticed at the next one, or at the turn.
-        pool.whenRoom(onRoom, RESUMED_BYTES);
-        Turn requested = new Turn();
-        turn = requested;
-        hasTurn = memory.turns().join(requested);
+        if (serverTurn == null) {
+            // A release that comes first is noticed at the next one, or at the turn.
+            pool.whenRoom(onRoom, RESUMED_BYTES);
+            serverTurn = new Turn(memory.turns()).join();
+        }
+        if (serverTurn.isGranted && nodeTurn == null && memory.requiresNodeTurn()) {
+            nodeTurn = new Turn(memory.nodeTurns()).join();
+        }
     }
 
-    /// One place in the [TurnQueue].
+    /// One place in a [TurnQueue].
     private final class Turn implements Runnable {
+        private final TurnQueue queue;
+        private boolean isGranted;
+
+        Turn(TurnQueue queue) {
+            this.queue = queue;
+        }
+
+        Turn join() {
+            isGranted = queue.join(this);
+            return this;
+        }
+
         @Override
         public void run() {
             execute(this::onGranted);
         }
 
         private void onGranted() {
-            if (turn == this) {
-                hasTurn = true;
+            if (serverTurn == this || nodeTurn == this) {
+                isGranted = true;
                 onResumed.run();
             }
         }
@@ -77,13 +104,16 @@ final class InputThrottle {
         onResumed.run();
     }
 
-    /// Releases the turn, or the wait for it.
+    /// Releases the turns, or the wait for them.
     void stop() {
-        if (turn != null) {
+        if (nodeTurn != null) {
+            memory.nodeTurns().leave(nodeTurn);
+            nodeTurn = null;
+        }
+        if (serverTurn != null) {
             memory.held().cancel(onRoom);
-            memory.turns().leave(turn);
-            turn = null;
-            hasTurn = false;
+            memory.turns().leave(serverTurn);
+            serverTurn = null;
         }
     }
 

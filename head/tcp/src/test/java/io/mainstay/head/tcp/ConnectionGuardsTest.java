@@ -25,8 +25,9 @@ class ConnectionGuardsTest {
     private static final int MIB = 1 << 20;
 
     /// Allows 1 MiB before logins, 2 MiB of unread output each, and 5.3 MiB in total.
-    private final ConnectionMemory memory =
-            new ConnectionMemory(new MemoryTree(JvmMemory.ofHeap(16 * MIB), 0), "test");
+    private final MemoryTree tree = new MemoryTree(JvmMemory.ofHeap(16 * MIB), 0);
+
+    private final ConnectionMemory memory = new ConnectionMemory(tree, "test");
 
     private final class Client implements TcpConnection {
         final EmbeddedChannel channel = new EmbeddedChannel();
@@ -36,6 +37,10 @@ class ConnectionGuardsTest {
         @Nullable MemoryPool deliveries;
 
         Client(boolean authenticated) {
+            this(authenticated, memory);
+        }
+
+        Client(boolean authenticated, ConnectionMemory memory) {
             this.authenticated = authenticated;
             channel.freezeTime();
             channel.pipeline()
@@ -309,5 +314,25 @@ class ConnectionGuardsTest {
         assertThat(all.getLast().channel.isOpen()).isTrue();
         assertThat(all.getLast().isRead()).isTrue();
         assertThat(all.get(2).isRead()).isFalse();
+    }
+
+    @Test
+    void protocolsTakeTurnsOnlyWhileDirectMemoryIsShort() {
+        ConnectionMemory other = new ConnectionMemory(tree, "other");
+        memory.held().add(5 * MIB);
+        Client first = new Client(true).send(MIB / 4);
+        Client second = new Client(true, other).send(MIB * 2 / 5);
+        assertThat(other.held().isFull()).isTrue();
+        assertThat(List.of(first, second)).allMatch(Client::isRead);
+
+        first.send(MIB);
+        second.send(MIB);
+        assertThat(List.of(first, second)).extracting(Client::isRead).containsExactly(true, false);
+
+        pass(BufferGuard.TURN_SECONDS, second, first);
+        second.channel.runPendingTasks();
+        assertThat(first.channel.isOpen()).isFalse();
+        assertThat(second.channel.isOpen()).isTrue();
+        assertThat(second.isRead()).isTrue();
     }
 }

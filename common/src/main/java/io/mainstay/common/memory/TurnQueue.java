@@ -1,4 +1,4 @@
-package io.mainstay.head.tcp;
+package io.mainstay.common.memory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 /// Gives the turn to one of its members at a time. It alternates between the oldest, so that none
 /// starves, and the newest, so that a client does not wait behind a crowd that has stalled.
 /// Thread-safe.
-final class TurnQueue {
+public final class TurnQueue {
 
     // Guarded by this.
     private final LinkedHashSet<Runnable> waiting = new LinkedHashSet<>();
@@ -16,7 +16,7 @@ final class TurnQueue {
 
     /// @param member runs on any thread when it gets the turn later
     /// @return whether it has the turn at once
-    synchronized boolean join(Runnable member) {
+    public synchronized boolean join(Runnable member) {
         if (holder == null) {
             holder = member;
             return true;
@@ -25,12 +25,12 @@ final class TurnQueue {
         return false;
     }
 
-    synchronized boolean hasWaiters() {
+    public synchronized boolean hasWaiters() {
         return !waiting.isEmpty();
     }
 
     /// Releases the turn, or the wait for it.
-    void leave(Runnable member) {
+    public void leave(Runnable member) {
         Runnable next = null;
         synchronized (this) {
             if (!waiting.remove(member) && member.equals(holder)) {
