@@ -8,7 +8,7 @@ import java.lang.management.MemoryType;
 /// The memory limits of a JVM. No other class reads them: use a [MemoryPool] or a [HeapLimit].
 ///
 /// @param tenuredBytes the part of the heap that can hold long-lived objects. The Serial collector
-///     keeps a third for new ones
+///     keeps a third for new ones, of which long-lived ones can take a third in turn
 /// @param directBytes the limit for buffers outside the heap
 public record JvmMemory(long heapBytes, long tenuredBytes, long directBytes) {
 
@@ -32,6 +32,11 @@ public record JvmMemory(long heapBytes, long tenuredBytes, long directBytes) {
     }
 
     private static long maxTenuredBytes() {
+        long oldBytes = Math.min(oldGenerationBytes(), maxHeapBytes());
+        return oldBytes + (maxHeapBytes() - oldBytes) / 3;
+    }
+
+    private static long oldGenerationBytes() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .mapToLong(pool -> pool.getUsage().getMax())

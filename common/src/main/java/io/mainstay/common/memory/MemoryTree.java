@@ -24,6 +24,7 @@ public final class MemoryTree {
     public static final int MINIMUM_PERCENT = 1;
 
     private static final int SIZE_PER_FREE_BYTE = 20;
+    private static final int MIN_STATE_DIVISOR = 4;
 
     private final JvmMemory jvm;
     private final PoolBalancer pools;
@@ -86,9 +87,22 @@ public final class MemoryTree {
     }
 
     public long stateLimitBytes() {
-        return configuredStateBytes > 0
-                ? configuredStateBytes
-                : smallestHeapBytes() / 100 * STATE_PERCENT;
+        return configuredStateBytes > 0 ? configuredStateBytes : defaultStateBytes();
+    }
+
+    /// On a small heap, the Serial collector's old generation has no room for [#STATE_PERCENT].
+    private long defaultStateBytes() {
+        long heap = smallestHeapBytes();
+        long bytes = heap / 100 * STATE_PERCENT;
+        if (jvm.tenuredBytes() == jvm.heapBytes()) {
+            return bytes;
+        }
+        long tenured = (long) ((double) heap * jvm.tenuredBytes() / jvm.heapBytes());
+        long room =
+                tenured / 100 * PoolBalancer.HEAP_PERCENT
+                        - PoolBalancer.IDLE_HEAP_BYTES
+                        - heap / PoolBalancer.MIN_HEAP_DIVISOR;
+        return Math.clamp(room, heap / MIN_STATE_DIVISOR, bytes);
     }
 
     public long stateUsedBytes() {

@@ -287,7 +287,7 @@ public final class SettingsCatalog {
                         "%",
                         10,
                         100,
-                        "Publishers are blocked while live data exceeds this share of the heap's old generation (after a collection) or of direct buffer memory."));
+                        "Publishers are blocked while live data exceeds this share of the usable heap (after a collection) or of direct buffer memory."));
     }
 
     private static void addJournalSettings(List<Setting> to) {

@@ -10,6 +10,8 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 
 /// Measures this JVM's memory. Thread-safe.
 ///
@@ -18,6 +20,10 @@ import java.util.Comparator;
 public final class JvmMemoryProbe implements MemoryProbe {
 
     private final MemoryPoolMXBean old = oldGeneration();
+    private final List<MemoryPoolMXBean> edens =
+            ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getName().contains("Eden"))
+                    .toList();
     private final BufferPoolMXBean buffers =
             ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                     .filter(pool -> pool.getName().equals("direct"))
@@ -46,14 +52,20 @@ public final class JvmMemoryProbe implements MemoryProbe {
                         old.getCollectionUsage(),
                         "no collection usage for memory pool %s",
                         old.getName());
-        long max = live.getMax() > 0 ? live.getMax() : JvmMemory.current().heapBytes();
+        // The Serial collector leaves in eden what does not fit into the old generation.
+        long overflow =
+                edens.stream()
+                        .map(MemoryPoolMXBean::getCollectionUsage)
+                        .filter(Objects::nonNull)
+                        .mapToLong(MemoryUsage::getUsed)
+                        .sum();
         // Netty counts its own buffers against the same limit, and returns -1 if it does not count
         // them.
         long direct = Math.max(PlatformDependent.usedDirectMemory(), buffers.getMemoryUsed());
         return new Reading(
                 old.getUsage().getUsed(),
-                live.getUsed(),
-                max,
+                live.getUsed() + overflow,
+                JvmMemory.current().tenuredBytes(),
                 direct,
                 JvmMemory.current().directBytes());
     }

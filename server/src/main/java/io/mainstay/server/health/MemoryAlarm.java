@@ -8,10 +8,12 @@ import java.time.Duration;
 /// however long it is, but connections, unacked deliveries, open transactions and the queues
 /// themselves need some. The watermark stops their growth before the process runs out of memory.
 ///
-/// The alarm is raised at the watermark and cleared [#HYSTERESIS] below it. Only a collection
-/// reveals the live size, and the next one may come too late. So this class forces a collection
+/// The alarm is raised at the watermark and cleared [#HYSTERESIS] below it, separately for the heap
+/// and for direct memory. Only a collection reveals the live size, and the next one may come too
+/// late. So this class forces a collection
 /// when old generation usage is halfway between the watermark and full, at most once per
-/// [#MIN_GC_INTERVAL].
+/// [#MIN_GC_INTERVAL]. It also forces one before it raises the alarm for the heap, because G1's
+/// mixed collections leave garbage.
 ///
 /// While the heap is the cause of the alarm, it forces a collection every [#ALARM_GC_INTERVAL].
 /// With publishers blocked little is allocated, so the memory that consumers free would otherwise
@@ -31,6 +33,8 @@ public final class MemoryAlarm {
     private final double watermark;
     private final Clock clock;
     private long lastGcNanos;
+    private boolean isHeapLow;
+    private boolean isDirectLow;
     private volatile boolean low;
     private volatile MemoryProbe.Reading last;
 
@@ -42,21 +46,28 @@ public final class MemoryAlarm {
         this.clock = clock;
         this.lastGcNanos = clock.nanoTime();
         this.last = probe.read();
-        this.low = last.reaches(watermark);
+        update(last);
     }
 
     /// @return whether memory is low now
     boolean check() {
         MemoryProbe.Reading now = probe.read();
-        if (!low && now.usedReaches((1 + watermark) / 2) && hasElapsed(MIN_GC_INTERVAL)) {
+        boolean isSuspect = now.usedReaches((1 + watermark) / 2) || now.heapReaches(watermark);
+        if (!isHeapLow && isSuspect && hasElapsed(MIN_GC_INTERVAL)) {
             now = collect();
         }
-        last = now;
-        low = now.reaches(low ? watermark - HYSTERESIS : watermark);
-        if (low && now.heapReaches(watermark - HYSTERESIS) && hasElapsed(ALARM_GC_INTERVAL)) {
+        update(now);
+        if (isHeapLow && hasElapsed(ALARM_GC_INTERVAL)) {
             collect();
         }
         return low;
+    }
+
+    private void update(MemoryProbe.Reading now) {
+        last = now;
+        isHeapLow = now.heapReaches(isHeapLow ? watermark - HYSTERESIS : watermark);
+        isDirectLow = now.directReaches(isDirectLow ? watermark - HYSTERESIS : watermark);
+        low = isHeapLow || isDirectLow;
     }
 
     private boolean hasElapsed(Duration sinceLastGc) {
@@ -76,6 +87,11 @@ public final class MemoryAlarm {
     /// Returns the live heap plus the direct buffers at the last check.
     public long usedBytes() {
         return last.liveBytes() + last.directBytes();
+    }
+
+    /// Returns the direct buffers at the last check.
+    public long directBytes() {
+        return last.directBytes();
     }
 
     /// Returns the combined watermark of heap and direct buffers.

@@ -11,7 +11,7 @@ interface MemoryProbe {
     /// @param usedBytes the usage of the heap's old generation, including garbage
     /// @param liveBytes the usage of the old generation after its last full collection; 0 before
     ///     the first one
-    /// @param liveMaxBytes the maximum size of the old generation
+    /// @param liveMaxBytes see [io.mainstay.common.memory.JvmMemory#tenuredBytes]
     /// @param directBytes the usage of off-heap buffers
     /// @param directMaxBytes the limit of off-heap buffers
     record Reading(
@@ -21,8 +21,8 @@ interface MemoryProbe {
             long directBytes,
             long directMaxBytes) {
 
-        boolean reaches(double fraction) {
-            return liveBytes >= fraction * liveMaxBytes || directBytes >= fraction * directMaxBytes;
+        boolean directReaches(double fraction) {
+            return directBytes >= fraction * directMaxBytes;
         }
 
         boolean usedReaches(double fraction) {

@@ -207,8 +207,13 @@ public final class ServerNode implements StartedNode {
                         core.platform().threads());
         parts.add(alarm);
         metrics.registerAlarm(alarm);
-        MemoryMonitor memory =
-                new MemoryMonitor(core.services().get(MemoryTree.class), alarm.memory()::usedBytes);
+        MemoryTree tree = core.services().get(MemoryTree.class);
+        core.services()
+                .get(ServiceRuntime.class)
+                .every(
+                        ServiceRuntime.TICK,
+                        () -> tree.pools().onDirectMeasured(alarm.memory().directBytes()));
+        MemoryMonitor memory = new MemoryMonitor(tree, alarm.memory()::usedBytes);
         memory.register(metrics, core.services().get(HealthChecks.class));
         VitalsMonitor vitals = startVitalsMonitor(core, alarm);
         NodeServices services = core.services();

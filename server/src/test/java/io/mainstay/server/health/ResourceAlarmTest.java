@@ -143,6 +143,28 @@ class ResourceAlarmTest {
     }
 
     @Test
+    void garbageThatACollectionHasLeftRaisesNoAlarm() {
+        MemoryAlarm alarm = alarm(80);
+        clock.pass(Duration.ofMinutes(1));
+        memory.live = 850;
+        memory.liveAfterNextGc = 770;
+
+        assertThat(alarm.check()).isFalse();
+        assertThat(alarm.check()).isFalse();
+        assertThat(memory.collections).isEqualTo(1);
+    }
+
+    @Test
+    void buffersBelowTheWatermarkDoNotProlongAHeapAlarm() {
+        MemoryAlarm alarm = alarm(80);
+        memory.live = 800;
+        memory.direct = 390;
+        assertThat(alarm.check()).isTrue();
+        memory.live = 700;
+        assertThat(alarm.check()).isFalse();
+    }
+
+    @Test
     void listenersAreNotifiedOfBlockAndUnblock() {
         ResourceAlarm alarm = new ResourceAlarm(() -> diskFull, () -> false, alarm(80), threads);
         List<String> heard = new ArrayList<>();
