@@ -10,7 +10,7 @@ public enum StoreKind {
     ZNODES("znodes", "znodes", 3, "coordination.max-tree-bytes"),
     LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
     QUEUES("queues", "queues, exchanges and bindings", 1, ""),
-    TOPICS("topics", "topics and their partitions", 1, ""),
+    TOPICS("topics", "topics, partitions and consumer groups", 1, ""),
     ROUTES("routes", "gateway routes", 1, ""),
     MQTT("mqtt", "MQTT sessions and retained messages", 1, ""),
     TRANSACTIONS("transactions", "open global transactions", 16, ""),

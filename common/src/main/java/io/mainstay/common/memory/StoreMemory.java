@@ -42,6 +42,12 @@ public final class StoreMemory {
         usedBytes = source;
     }
 
+    /// Adds a second source, after [#measureWith].
+    public void alsoMeasureWith(LongSupplier source) {
+        LongSupplier first = usedBytes;
+        usedBytes = () -> first.getAsLong() + source.getAsLong();
+    }
+
     /// Sets the source of [#usedBytesByNamespace], which may report a namespace several times. It runs on
     /// any thread that may block, and may scan the store.
     public void measureNamespacesWith(Consumer<ObjLongConsumer<String>> source) {

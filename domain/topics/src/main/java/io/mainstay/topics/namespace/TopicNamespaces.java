@@ -1,5 +1,6 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.ConsumerLag;
@@ -27,6 +28,7 @@ public final class TopicNamespaces {
     private final Function<String, TopicStore> stores;
     private final NamespaceLimits limits;
     private final Clock clock;
+    private final StoreMemory memory;
 
     /// The services that cover all namespaces, and use qualified names.
     public record ClusterServices(
@@ -44,7 +46,9 @@ public final class TopicNamespaces {
             ClusterServices cluster,
             Function<String, TopicStore> stores,
             NamespaceLimits limits,
-            Clock clock) {
+            Clock clock,
+            StoreMemory memory) {
+        this.memory = memory;
         this.cluster = cluster;
         this.stores = stores;
         this.limits = limits;
@@ -84,7 +88,7 @@ public final class TopicNamespaces {
                 cluster.lag.apply(namespace),
                 new NamespacedGroupSettings(namespace, cluster.groupSettings),
                 new NamespacedShareDelivery(namespace, cluster.shares),
-                new GroupQuota(namespace, limits, groups.admin(), clock),
+                new GroupQuota(namespace, limits, groups.admin(), clock, memory),
                 new GroupOwnership(
                         namespace,
                         cluster.groupOwners,

@@ -4,6 +4,8 @@ import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
@@ -37,6 +39,7 @@ import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.namespace.NamespacedTopicStore;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.topics.state.AclsMachine;
+import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.TopicsMachine;
@@ -47,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -288,7 +292,8 @@ public final class TopicsDomain implements Domain {
                                 lag::in),
                         stores,
                         limits,
-                        context.platform().clock());
+                        context.platform().clock(),
+                        chargeConsumerGroups());
         context.services().register(TopicNamespaces.class, namespaces);
         startLagMonitor(lag, runtime);
         TopicStreamAdapter streamAdapter =
@@ -304,6 +309,16 @@ public final class TopicsDomain implements Domain {
                 .every(ServiceRuntime.TICK, streamAdapter::tick);
         context.services().register(TopicRecordAccess.class, streamAdapter);
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
+    }
+
+    /// Counts the groups of this node's replicas with the topics.
+    private StoreMemory chargeConsumerGroups() {
+        StoreMemory memory = context.platform().memory().store(StoreKind.TOPICS);
+        Collection<ConsumerGroupsMachine> tables =
+                data.consumerGroups().perReplica(replica -> replica.machine()).values();
+        memory.alsoMeasureWith(
+                () -> tables.stream().mapToLong(ConsumerGroupsMachine::heapBytes).sum());
+        return memory;
     }
 
     private void startLagMonitor(ConsumerLagService lag, ServiceRuntime runtime) {

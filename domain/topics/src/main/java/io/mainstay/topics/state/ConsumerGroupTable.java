@@ -9,11 +9,13 @@ import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The state of one partition of `__consumer_offsets`: the latest value of each key, and the writes
 /// of open transactions, which take effect on commit.
@@ -22,13 +24,26 @@ import java.util.TreeMap;
 /// Replaying [#records] is equivalent to replaying every record that was ever written.
 final class ConsumerGroupTable {
 
+    // The heap in this table and in the leader's coordinator, beyond the bytes of keys and values.
+    private static final int RECORD_BYTES = 300;
+    private static final int GROUP_BYTES = 2_200;
+
+    /// The key of an offset has a version of at most 1, and then the group as a length and bytes.
+    private static final int MAX_OFFSET_KEY_VERSION = 1;
+
     private final TreeMap<byte[], ConsumerGroupRecord> latest =
             new TreeMap<>(Arrays::compareUnsigned);
     private final TreeMap<Long, List<ConsumerGroupRecord>> pendingByProducer = new TreeMap<>();
     private long end;
+    private long heapBytes;
 
     long end() {
         return end;
+    }
+
+    /// Returns the estimated heap of the committed records.
+    long heapBytes() {
+        return heapBytes;
     }
 
     /// @return false if an earlier record is missing
@@ -84,6 +99,32 @@ final class ConsumerGroupTable {
         } else {
             latest.put(record.key(), record.committed());
         }
+        heapBytes += bytesOf(record) - (before == null ? 0 : bytesOf(before));
+        boolean isAdded = record.value() != null;
+        if (isAdded == (before == null) && !hasSibling(record.key())) {
+            heapBytes += isAdded ? GROUP_BYTES : -GROUP_BYTES;
+        }
+    }
+
+    private static long bytesOf(ConsumerGroupRecord record) {
+        byte[] value = record.value();
+        return value == null ? 0 : RECORD_BYTES + 2L * (record.key().length + value.length);
+    }
+
+    /// Whether the key is an offset, and its group has another one. Any other key is a group or a member.
+    private boolean hasSibling(byte[] key) {
+        ByteBuffer fields = ByteBuffer.wrap(key);
+        if (key.length < 2 * Short.BYTES || fields.getChar() > MAX_OFFSET_KEY_VERSION) {
+            return false;
+        }
+        int length = 2 * Short.BYTES + fields.getChar();
+        return length <= key.length
+                && Stream.of(latest.lowerKey(key), latest.higherKey(key))
+                        .anyMatch(
+                                other ->
+                                        other != null
+                                                && other.length >= length
+                                                && Arrays.equals(key, 0, length, other, 0, length));
     }
 
     /// Returns all committed and pending records, ordered by number.
@@ -117,7 +158,7 @@ final class ConsumerGroupTable {
         table.end = in.number();
         for (int left = in.count(4); left > 0; left--) {
             ConsumerGroupRecord record = read(-1, in);
-            table.latest.put(record.key(), record);
+            table.put(record);
         }
         for (int producers = in.count(2); producers > 0; producers--) {
             long producer = in.number();

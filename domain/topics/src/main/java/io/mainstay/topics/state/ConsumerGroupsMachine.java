@@ -23,6 +23,14 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
 
     private final TreeMap<Integer, ConsumerGroupTable> tables = new TreeMap<>();
 
+    private long heapBytes;
+    private volatile long publishedHeapBytes;
+
+    /// Returns the estimated heap of the groups, including a coordinator's copy. Any thread.
+    public long heapBytes() {
+        return publishedHeapBytes;
+    }
+
     /// The number of the next record of a partition. Apply thread only.
     public long end(int partition) {
         ConsumerGroupTable table = tables.get(partition);
@@ -56,12 +64,15 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
     public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
         ConsumerGroupTable table =
                 tables.computeIfAbsent(command.partition(), partition -> new ConsumerGroupTable());
-        return Applied.of(table.add(command));
+        long before = table.heapBytes();
+        boolean isAccepted = table.add(command);
+        heapBytes += table.heapBytes() - before;
+        return Applied.of(isAccepted);
     }
 
     @Override
     public void publish(long appliedOffset) {
-        // Only the apply thread reads the tables.
+        publishedHeapBytes = heapBytes;
     }
 
     @Override
@@ -85,6 +96,7 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         while (in.hasMore()) {
             tables.put((int) in.number(), ConsumerGroupTable.read(in));
         }
+        heapBytes = tables.values().stream().mapToLong(ConsumerGroupTable::heapBytes).sum();
     }
 
     @Override
