@@ -33,6 +33,9 @@ final class EurekaReadHandler {
     /// A document with more instances is encoded on a worker thread from the start.
     private static final int MAX_INLINE_INSTANCES = 64;
 
+    /// A larger registry is searched on a worker thread.
+    private static final int MAX_INLINE_SCAN_INSTANCES = 1_000;
+
     private final Vertx vertx;
     private final ReservationQueue streams;
     private final ServiceRegistry registry;
@@ -162,10 +165,22 @@ final class EurekaReadHandler {
             String namespace,
             String address,
             boolean secure) {
-        Function<RegisteredInstance, String> vips =
-                secure ? RegisteredInstance::secureVip : RegisteredInstance::vip;
         RegistryView view = registry.view(namespace);
         EurekaResponseCache cache = caches.of(view, format);
+        if (EurekaBodyCache.instanceCount(view) <= MAX_INLINE_SCAN_INSTANCES) {
+            send(request, cache, findByVip(view, format, address, secure));
+            return;
+        }
+        vertx.executeBlocking(
+                        () -> findByVip(registry.view(namespace), format, address, secure), true)
+                .onSuccess(document -> send(request, cache, document))
+                .onFailure(_ -> EurekaResponses.sendError(request, 500, ""));
+    }
+
+    private static EurekaDocument findByVip(
+            RegistryView view, EurekaFormat format, String address, boolean secure) {
+        Function<RegisteredInstance, String> vips =
+                secure ? RegisteredInstance::secureVip : RegisteredInstance::vip;
         Map<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
         List<App> apps = new ArrayList<>();
         for (ServiceInstancesView service : view.services().values()) {
@@ -180,7 +195,7 @@ final class EurekaReadHandler {
                 apps.add(App.of(service.service(), parts));
             }
         }
-        send(request, cache, EurekaDocument.applications(format, -1, AppsHash.of(counts), apps));
+        return EurekaDocument.applications(format, -1, AppsHash.of(counts), apps);
     }
 
     private void sendInstance(
