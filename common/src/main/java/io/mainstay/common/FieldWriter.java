@@ -69,6 +69,13 @@ public class FieldWriter {
         return this;
     }
 
+    /// Appends the remaining bytes of a buffer, without a length.
+    protected final FieldWriter raw(ByteBuffer value) {
+        ensureCapacity(value.remaining());
+        buffer.put(value);
+        return this;
+    }
+
     /// Returns the bytes written since creation or the last [#take].
     public int bytesWritten() {
         return buffer.position();

@@ -25,6 +25,21 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Open transactions of AMQP 1.0, OpenWire and STOMP"),
+    QUEUE_CONSUMERS(
+            "queue-consumers",
+            Branch.BUFFERS,
+            4,
+            "Consumers beyond eight per connection, 1.5 KiB each"),
+    REMOTE_DELIVERIES(
+            "remote-deliveries",
+            Branch.BUFFERS,
+            32,
+            "Deliveries sent ahead to consumers on other nodes, beyond 32 KiB each"),
+    REMOTE_TRANSFERS(
+            "remote-transfers",
+            Branch.BUFFERS,
+            16,
+            "Deliveries in transit for which another node has reserved memory"),
     QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
     MQTT_FANOUT(
             "mqtt-fanout",

@@ -65,6 +65,39 @@ final class AmqpBytes {
         return this;
     }
 
+    /// Declares a queue that any node may lead, and binds it to `amq.fanout`. It expires when unused.
+    AmqpBytes declareShared(String queue) {
+        byte[] expiry =
+                ByteBuffer.allocate(19)
+                        .putInt(15)
+                        .put(text("x-expires"))
+                        .put((byte) 'I')
+                        .putInt(30_000)
+                        .array();
+        method(1, 50, 10, new byte[2], text(queue), new byte[] {2}, expiry);
+        method(
+                1,
+                50,
+                20,
+                new byte[2],
+                text(queue),
+                text("amq.fanout"),
+                text(""),
+                new byte[1],
+                EMPTY_TABLE);
+        return this;
+    }
+
+    AmqpBytes consume(String queue) {
+        method(1, 60, 20, new byte[2], text(queue), text(""), new byte[1], EMPTY_TABLE);
+        return this;
+    }
+
+    AmqpBytes get(String queue) {
+        method(1, 60, 70, new byte[2], text(queue), new byte[1]);
+        return this;
+    }
+
     AmqpBytes beginTransaction() {
         method(1, 90, 10);
         return this;

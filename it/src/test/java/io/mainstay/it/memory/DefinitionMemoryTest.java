@@ -9,11 +9,14 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -52,6 +56,15 @@ class DefinitionMemoryTest {
         return IntStream.range(0, count)
                 .mapToObj(i -> new NewTopic(prefix + i, partitions, (short) 1))
                 .toList();
+    }
+
+    private static void commit(Admin admin, String group, String topic, int partitions)
+            throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        for (int i = 0; i < partitions; i++) {
+            offsets.put(new TopicPartition(topic, i), new OffsetAndMetadata(0));
+        }
+        admin.alterConsumerGroupOffsets(group, offsets).all().get();
     }
 
     private static long liveBytes(NodeProcess node) throws IOException {
@@ -144,6 +157,21 @@ class DefinitionMemoryTest {
     }
 
     @Test
+    void estimatesOfConsumerGroupsAreAtMostTenPercentTooLow() throws Exception {
+        List<String> flags = List.of("-Xmx768m", "-XX:MarkSweepDeadRatio=0");
+        try (NodeProcess node = NodeProcess.start(JavaProcess.sameJava(), flags, home);
+                Admin admin = admin(node)) {
+            admin.createTopics(topics("wide", 1, 1_000)).all().get();
+            // Each partition of the coordinator allocates its write buffer.
+            for (int i = 0; i < 100; i++) {
+                commit(admin, "first" + i, "wide0", 1);
+            }
+            assertEstimated(node, "groups", COUNT, i -> commit(admin, "group" + i, "wide0", 1));
+            assertEstimated(node, "offsets", 40, i -> commit(admin, "group" + i, "wide0", 1_000));
+        }
+    }
+
+    @Test
     void aFullStoreRejectsOnlyNewDefinitions() throws Exception {
         try (NodeProcess node = NodeProcess.start(home, "memory.state-bytes=2MiB");
                 Connection connection = connect(node);
@@ -174,6 +202,51 @@ class DefinitionMemoryTest {
             }
             assertThat(channel.queueDeclare("later", true, false, false, null).getQueue())
                     .isEqualTo("later");
+        }
+    }
+
+    @Test
+    void aFullStoreRejectsOnlyNewConsumerGroups() throws Exception {
+        try (NodeProcess node = NodeProcess.start(home, "memory.state-bytes=2MiB");
+                Admin admin = admin(node)) {
+            admin.createTopics(topics("orders", 1, 100)).all().get();
+            assertThatThrownBy(
+                            () -> {
+                                for (int i = 0; i < COUNT; i++) {
+                                    commit(admin, "group" + i, "orders0", 100);
+                                }
+                            })
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+            commit(admin, "group0", "orders0", 100);
+            new FullStores().assertOthersWork(node);
+
+            admin.deleteConsumerGroups(List.of("group0", "group1")).all().get();
+            commit(admin, "later", "orders0", 1);
+        }
+    }
+
+    @Test
+    void aLeakOfConsumersEndsOnlyItsConnection() throws Exception {
+        try (NodeProcess node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(), FullStores.jvmFlags(160, "Serial"), home)) {
+            Connection leaking = connect(node);
+            assertThatThrownBy(
+                            () -> {
+                                while (true) {
+                                    Channel channel = leaking.createChannel();
+                                    String queue = channel.queueDeclare().getQueue();
+                                    for (int i = 0; i < 200; i++) {
+                                        channel.basicConsume(queue, (_, _) -> {}, _ -> {});
+                                    }
+                                }
+                            })
+                    .rootCause()
+                    .hasMessageContaining("no memory for more consumers");
+            leaking.abort();
+            new FullStores().assertOthersWork(node);
+            Conditions.await(
+                    "empty buffers", FullStores.TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
         }
     }
 }

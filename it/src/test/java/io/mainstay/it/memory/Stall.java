@@ -21,6 +21,7 @@ public enum Stall {
     MQTT_MESSAGES("mqtt", 10),
     ZOOKEEPER_READS("zookeeper", 10),
     AMQP_CONSUMERS("amqp", 40),
+    AMQP_SHARED_CONSUMERS("amqp", 40),
     AMQP_FAN_OUT("amqp", 1),
     AMQP_MESSAGES("amqp", 10),
     AMQP_TRANSACTIONS("amqp", 10),
@@ -60,7 +61,12 @@ public enum Stall {
         };
     }
 
-    byte[] request() {
+    /// Whether [#request] depends on the connection.
+    boolean isNumbered() {
+        return this == AMQP_SHARED_CONSUMERS;
+    }
+
+    byte[] request(int connection) {
         String mebibyte = "x".repeat(MIB);
         return switch (this) {
             case HTTP_BODIES -> incompleteBody("POST /eureka/apps/A");
@@ -78,6 +84,12 @@ public enum Stall {
                                     + "\0\77\0\1\4\0\0\0\1"
                                     + "x".repeat(16_000));
             case AMQP_CONSUMERS -> new AmqpBytes().open().consumeFanOut().toArray();
+            case AMQP_SHARED_CONSUMERS ->
+                    new AmqpBytes()
+                            .open()
+                            .declareShared("stalled-" + connection)
+                            .consume("stalled-" + connection)
+                            .toArray();
             case AMQP_FAN_OUT ->
                     new AmqpBytes().open().publish("amq.fanout", 3, 8 * MIB, 8 * MIB).toArray();
             case AMQP_MESSAGES ->

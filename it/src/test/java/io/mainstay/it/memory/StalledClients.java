@@ -30,7 +30,7 @@ public final class StalledClients implements AutoCloseable {
             throws IOException {
         try (Selector selector = Selector.open()) {
             for (Stall kind : kinds) {
-                byte[] request = kind.request();
+                byte[] first = kind.request(0);
                 int port = ports.applyAsInt(node, kind.listener);
                 for (int i = 0; port != 0 && i < kind.connections; i++) {
                     SocketChannel socket = SocketChannel.open();
@@ -40,6 +40,7 @@ public final class StalledClients implements AutoCloseable {
                     if (kind.listener.equals("amqp") && !logsIn(socket)) {
                         continue;
                     }
+                    byte[] request = kind.isNumbered() ? kind.request(i) : first;
                     socket.configureBlocking(false)
                             .register(selector, SelectionKey.OP_WRITE, ByteBuffer.wrap(request));
                 }

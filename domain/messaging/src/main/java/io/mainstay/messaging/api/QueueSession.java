@@ -55,6 +55,13 @@ public interface QueueSession extends AutoCloseable {
     /// until it is settled by `queue` and sequence.
     void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
 
+    /// Like [#get], but may leave a larger message in the queue and report [GetOutcome.TooLarge], so
+    /// that the caller can reserve memory first.
+    default void get(
+            QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
+        get(queue, autoAck, done);
+    }
+
     /// Settles messages fetched with [#get], in the given order.
     void settleFetched(QueueView queue, long[] sequences, Settlement settlement);
 
@@ -224,6 +231,9 @@ public interface QueueSession extends AutoCloseable {
         record Fetched(Delivery delivery, long readyRemaining) implements GetOutcome {}
 
         record Empty() implements GetOutcome {}
+
+        /// Only for a request with a max size.
+        record TooLarge(int bodyBytes) implements GetOutcome {}
 
         record Failed(TopologyOutcome.Reason reason, String message) implements GetOutcome {}
     }

@@ -211,6 +211,8 @@ public final class BrokerClient {
                                         "consumer limit (%s) of the connection is reached"
                                                 .formatted(MAX_CONSUMERS));
                             }
+                            core.checkConsumerMemory();
+                            core.countConsumers(1);
                             ClientConsumer consumer =
                                     new ClientConsumer(this, queue, spec, arguments, listener);
                             consumers =
@@ -221,7 +223,10 @@ public final class BrokerClient {
     }
 
     void remove(ClientConsumer consumer) {
-        consumers = consumers.stream().filter(other -> other != consumer).toList();
+        List<ClientConsumer> remaining =
+                consumers.stream().filter(other -> other != consumer).toList();
+        core.countConsumers(remaining.size() - consumers.size());
+        consumers = remaining;
     }
 
     ChannelWindow window() {

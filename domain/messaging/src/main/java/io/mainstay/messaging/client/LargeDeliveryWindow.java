@@ -6,6 +6,8 @@ import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 /// Adds the node's limit on unsent large deliveries to one consumer's window. A [ConnectionWindow]
 /// cannot bound them, because it admits one message of any size. Thread-safe.
 public final class LargeDeliveryWindow implements DeliveryWindow {
+    public static final int MAX_SMALL_BYTES = 64 << 10;
+
     private final DeliveryWindow shared;
     private final MemoryAccount memory;
 
@@ -20,7 +22,7 @@ public final class LargeDeliveryWindow implements DeliveryWindow {
     }
 
     public static boolean isLarge(int bodyBytes) {
-        return bodyBytes > 64 << 10;
+        return bodyBytes > MAX_SMALL_BYTES;
     }
 
     @Override

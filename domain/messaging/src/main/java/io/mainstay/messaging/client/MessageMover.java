@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.Check;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
@@ -100,6 +101,8 @@ final class MessageMover {
                 batch.add(delivery);
                 batchBytes += delivery.message().bodyBytes();
             }
+            case GetOutcome.TooLarge unexpected ->
+                    throw new Check.InvariantViolation("A get without a limit got " + unexpected);
             case GetOutcome.Empty none -> sourceEmpty = true;
             case GetOutcome.Failed(var reason, String message) -> {
                 sourceEmpty = true;

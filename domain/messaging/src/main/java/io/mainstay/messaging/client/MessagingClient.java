@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
@@ -34,6 +35,12 @@ public final class MessagingClient<E extends Exception> {
     private static final Logger LOG = LoggerFactory.getLogger(MessagingClient.class);
     private static final int MAX_ATTEMPTS = 3;
 
+    /// The heap of a consumer, on this node and on its queue's leader.
+    private static final int CONSUMER_BYTES = 1_536;
+
+    /// The consumers that every connection may have, however short memory is.
+    private static final int UNCOUNTED_CONSUMERS = 8;
+
     private final ClientServices services;
     private final Executor eventLoop;
     private final Runnable onWindowOpened;
@@ -45,6 +52,7 @@ public final class MessagingClient<E extends Exception> {
     private @Nullable QueueSession session;
     private @Nullable ConnectionWindow window;
 
+    private int consumers;
     private boolean closed;
 
     /// Opens the connection.
@@ -116,6 +124,38 @@ public final class MessagingClient<E extends Exception> {
 
     public void releaseChannel() {
         services.quotas().releaseChannel(identity.user.name());
+    }
+
+    /// Call it before adding a consumer.
+    ///
+    /// @throws E if the node has no memory for it
+    public void checkConsumerMemory() throws E {
+        if (consumers >= UNCOUNTED_CONSUMERS && consumerMemory().isFull()) {
+            throw errors.create(
+                    ClientErrors.Kind.LIMIT_REACHED,
+                    "the node has no memory for more consumers, and this connection has %d: cancel unused ones"
+                            .formatted(consumers));
+        }
+    }
+
+    /// Charges the connection's consumers to the node's memory until [#close].
+    ///
+    /// @param change negative for consumers that have ended
+    public void countConsumers(int change) {
+        if (closed) {
+            return;
+        }
+        long counted =
+                Math.max(UNCOUNTED_CONSUMERS, consumers + change)
+                        - Math.max(UNCOUNTED_CONSUMERS, consumers);
+        consumers += change;
+        if (counted != 0) {
+            consumerMemory().add(counted * CONSUMER_BYTES);
+        }
+    }
+
+    private MemoryPool consumerMemory() {
+        return services.quotas().pool(PoolKind.QUEUE_CONSUMERS);
     }
 
     /// Creates the limit on a channel's unacked deliveries. Close it with the channel.
@@ -268,6 +308,7 @@ public final class MessagingClient<E extends Exception> {
     /// @param done runs afterwards, on the event loop
     public void close(Runnable done) {
         services.quotas().releaseConnection(identity.user.name(), identity.vhost);
+        countConsumers(-consumers);
         closed = true;
         CompletableFuture<Void> requeued = new CompletableFuture<>();
         if (session == null) {

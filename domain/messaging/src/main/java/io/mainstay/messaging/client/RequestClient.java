@@ -1,5 +1,6 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.Check;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.MessagingProtocol;
@@ -115,6 +116,9 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
                     listener.onFetched(fetched);
                     next();
                 }
+                case GetOutcome.TooLarge unexpected ->
+                        throw new Check.InvariantViolation(
+                                "A get without a limit got " + unexpected);
                 case GetOutcome.Empty _ -> finish();
                 case GetOutcome.Failed failed -> {
                     session.close();

@@ -1,15 +1,19 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.remote.RemoteDeliveryBudget;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Provides this node's queues to the sessions of other nodes.
@@ -18,7 +22,9 @@ import java.util.function.Supplier;
 record LocalQueueProvider(
         HostedQueueGroups hosted,
         TopologyChangeNotifier topologyNotifier,
-        Supplier<TopologyView> topology)
+        Supplier<TopologyView> topology,
+        MemoryTree memory,
+        IntSupplier formatLevel)
         implements ServedSessionManager.Backend {
 
     @Override
@@ -49,5 +55,14 @@ record LocalQueueProvider(
     @Override
     public @Nullable QueueView queue(long id) {
         return topology.get().queue(id);
+    }
+
+    boolean hasDeliveryLimits() {
+        return formatLevel.getAsInt() >= FormatLevel.V0_4;
+    }
+
+    @Override
+    public @Nullable RemoteDeliveryBudget deliveryBudget() {
+        return hasDeliveryLimits() ? RemoteDeliveryBudget.of(memory) : null;
     }
 }

@@ -267,7 +267,12 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 calls,
                 kind,
                 nodes,
-                new LocalQueueProvider(hosted, topologyNotifier, this::topologyView),
+                new LocalQueueProvider(
+                        hosted,
+                        topologyNotifier,
+                        this::topologyView,
+                        platform.memory(),
+                        () -> formatLevel.getAsInt()),
                 timeout,
                 ticker::requestTick);
     }

@@ -79,7 +79,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                         calls,
                         kind,
                         localQueues,
-                        new QueueLeaderLocator(hosted, cluster, () -> topology.get().view()),
+                        new QueueLeaderLocator(
+                                hosted,
+                                cluster,
+                                () -> topology.get().view(),
+                                localQueues::hasDeliveryLimits),
                         () -> cluster.isSingleNode() ? Set.of() : cluster.all().get(),
                         timeout,
                         platform);

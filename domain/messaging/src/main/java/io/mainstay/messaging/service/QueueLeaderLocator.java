@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Locates the leaders of raft groups with queues, including groups that have no replica on this
@@ -22,10 +23,15 @@ final class QueueLeaderLocator implements QueueClusterView {
     private final HostedQueueGroups hosted;
     private final MessagingClusterView nodes;
     private final Supplier<TopologyView> topology;
+    private final BooleanSupplier hasDeliveryLimits;
     private final AtomicInteger roundRobin = new AtomicInteger();
 
     QueueLeaderLocator(
-            HostedQueueGroups hosted, MessagingClusterView nodes, Supplier<TopologyView> topology) {
+            HostedQueueGroups hosted,
+            MessagingClusterView nodes,
+            Supplier<TopologyView> topology,
+            BooleanSupplier hasDeliveryLimits) {
+        this.hasDeliveryLimits = hasDeliveryLimits;
         this.hosted = hosted;
         this.nodes = nodes;
         this.topology = topology;
@@ -81,5 +87,10 @@ final class QueueLeaderLocator implements QueueClusterView {
         return hostedGroup == null || !hostedGroup.group().status().voters().contains(nodes.self())
                 ? null
                 : hostedGroup.dispatcher();
+    }
+
+    @Override
+    public boolean supportsGetUpTo() {
+        return hasDeliveryLimits.getAsBoolean();
     }
 }

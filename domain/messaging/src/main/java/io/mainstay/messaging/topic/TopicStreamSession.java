@@ -137,6 +137,11 @@ final class TopicStreamSession implements QueueSession {
     }
 
     @Override
+    public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
+        delegate.get(queue, autoAck, maxBodyBytes, done);
+    }
+
+    @Override
     public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
         delegate.settleFetched(queue, sequences, settlement);
     }

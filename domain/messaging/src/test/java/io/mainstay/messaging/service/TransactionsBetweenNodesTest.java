@@ -137,8 +137,8 @@ class TransactionsBetweenNodesTest {
                     session.commit(transaction, this::committed);
                 }
                 case GetOutcome.Empty _ -> eventLoop.execute(this::take);
-                case GetOutcome.Failed failed -> {
-                    problems.add(failed.toString());
+                case GetOutcome.Failed _, GetOutcome.TooLarge _ -> {
+                    problems.add(outcome.toString());
                     ended = true;
                 }
             }

@@ -13,6 +13,9 @@ import io.mainstay.messaging.client.LargeDeliveryWindow;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+
 /// Charges the large deliveries and the open transactions of one connection to the pools that all
 /// queue protocols use. Confined to the event loop.
 final class AmqpConnectionMemory {
@@ -21,20 +24,47 @@ final class AmqpConnectionMemory {
 
     private final MemoryAccount deliveries;
     private final LargeBufferAccount transactions;
+    private final DeliveryWindow getWindow;
+    private final Queue<WaitingGet> waitingGets = new ArrayDeque<>(0);
+
+    private record WaitingGet(int bodyBytes, Runnable onReserved) {}
+
     private long unflushedBytes;
     private long unwrittenBytes;
     private long transactionBytes;
     private boolean isClosed;
 
+    /// @param output the connection's window
     /// @param onRoom runs on any thread when consumers that wait for memory may retry
-    AmqpConnectionMemory(ClientQuotas quotas, Runnable onRoom) {
+    AmqpConnectionMemory(ClientQuotas quotas, DeliveryWindow output, Runnable onRoom) {
         deliveries = quotas.newDeliveryAccount(MessagingProtocol.AMQP091, onRoom);
         transactions = quotas.newTransactionAccount(MessagingProtocol.AMQP091);
+        getWindow = new LargeDeliveryWindow(output, deliveries);
     }
 
     /// Returns the window for a new consumer.
     DeliveryWindow limit(DeliveryWindow window) {
         return new LargeDeliveryWindow(window, deliveries);
+    }
+
+    /// Waits until a large response to `basic.get` is admitted like a delivery.
+    void reserveGet(int bodyBytes, Runnable onReserved) {
+        waitingGets.add(new WaitingGet(bodyBytes, onReserved));
+        resumeGets();
+    }
+
+    /// Call it when the connection's window has opened.
+    void resumeGets() {
+        while (!waitingGets.isEmpty() && getWindow.tryAcquire(waitingGets.element().bodyBytes())) {
+            waitingGets.remove().onReserved().run();
+        }
+    }
+
+    /// @param reservedBytes may be 0
+    void releaseGet(int reservedBytes) {
+        if (reservedBytes > 0) {
+            getWindow.release(reservedBytes);
+        }
     }
 
     /// Counts a delivery that such a window has admitted.

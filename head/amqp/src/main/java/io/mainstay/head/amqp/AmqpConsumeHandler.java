@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.Check;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
@@ -19,6 +20,7 @@ import io.mainstay.messaging.client.ClientPermissions;
 import io.mainstay.messaging.client.ConsumerArguments;
 import io.mainstay.messaging.client.DeliveryProperties;
 import io.mainstay.messaging.client.DirectReplyRouter;
+import io.mainstay.messaging.client.LargeDeliveryWindow;
 import io.mainstay.messaging.client.SingleWriterCounter;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.platform.Secrets;
@@ -101,6 +103,7 @@ final class AmqpConsumeHandler {
         int priority = ARGUMENTS.priority(queue, consume.arguments());
         ARGUMENTS.checkFailover(queue, consume.arguments());
         ARGUMENTS.checkStream(queue, consume.noAck(), prefetch, consume.arguments());
+        channel.connection().client().checkConsumerMemory();
         ChannelWindow.ConsumerShare share = window.newShare();
         ConsumerSpec spec =
                 new ConsumerSpec(
@@ -201,9 +204,48 @@ final class AmqpConsumeHandler {
                             .formatted(ClientErrors.describe(queue)));
         }
         channel.pause();
-        channel.connection()
+        requestGet(queue, get.noAck(), 0);
+    }
+
+    /// A large message takes a second request, after its memory is reserved.
+    ///
+    /// @param reservedBytes 0 for the first request
+    private void requestGet(QueueView queue, boolean autoAck, int reservedBytes) {
+        AmqpOpenConnection connection = channel.connection();
+        connection
                 .session()
-                .get(queue, get.noAck(), outcome -> onGetResult(queue, get.noAck(), outcome));
+                .get(
+                        queue,
+                        autoAck,
+                        Math.max(reservedBytes, LargeDeliveryWindow.MAX_SMALL_BYTES),
+                        outcome -> {
+                            if (outcome instanceof GetOutcome.TooLarge(int bodyBytes)) {
+                                connection.memory().releaseGet(reservedBytes);
+                                connection
+                                        .memory()
+                                        .reserveGet(
+                                                bodyBytes,
+                                                () -> retryGet(queue, autoAck, bodyBytes));
+                                return;
+                            }
+                            if (reservedBytes == 0) {
+                                onGetResult(queue, autoAck, outcome);
+                                return;
+                            }
+                            // The reservation ends when the response has been written.
+                            connection.recordUnflushedDelivery(reservedBytes);
+                            connection.memory().onDelivery(reservedBytes);
+                            onGetResult(queue, autoAck, outcome);
+                            connection.flushDeliveries();
+                        });
+    }
+
+    private void retryGet(QueueView queue, boolean autoAck, int reservedBytes) {
+        if (channel.isClosed()) {
+            channel.connection().memory().releaseGet(reservedBytes);
+        } else {
+            requestGet(queue, autoAck, reservedBytes);
+        }
     }
 
     private void onGetResult(QueueView queue, boolean autoAck, GetOutcome outcome) {
@@ -246,6 +288,9 @@ final class AmqpConsumeHandler {
                                 DeliveryProperties.of(queue, delivery),
                                 message.body());
             }
+            case GetOutcome.TooLarge unhandled ->
+                    throw new Check.InvariantViolation(
+                            "basic.get has not retried after " + unhandled);
             case GetOutcome.Empty _ -> channel.out().basicGetEmpty(channel.number());
             case GetOutcome.Failed(Reason reason, String message) ->
                     throw AmqpErrors.toAmqpException(reason, message);
@@ -342,6 +387,7 @@ final class AmqpConsumeHandler {
     }
 
     private void updateSnapshot() {
+        channel.connection().client().countConsumers(consumers.size() - snapshot.size());
         snapshot = List.copyOf(consumers.values());
     }
 

@@ -91,6 +91,7 @@ final class AmqpOpenConnection {
         this.memory =
                 new AmqpConnectionMemory(
                         shared.services().quotas(),
+                        window,
                         () -> connection.runOnEventLoop(this::onWindowOpened));
         connection.transport().context().channel().closeFuture().addListener(_ -> memory.close());
         this.partialMessageBudget =
@@ -331,6 +332,7 @@ final class AmqpOpenConnection {
     }
 
     private void onWindowOpened() {
+        memory.resumeGets();
         for (AmqpChannel channel : channels.values()) {
             channel.onWindowOpened();
         }

@@ -33,7 +33,7 @@ public final class ProposalBufferPool {
         return (bytes <= SMALL_BYTES - Proposal.ENTRY_HEADER_BYTES ? small : large).acquire();
     }
 
-    /// Returns a buffer to the pool. No thread may read it afterwards.
+    /// Returns a buffer to the pool, which ignores other sizes than its own. No thread may read it afterwards.
     void release(ByteBuffer buffer) {
         (buffer.capacity() == SMALL_BYTES ? small : large).release(buffer);
     }
@@ -58,7 +58,7 @@ public final class ProposalBufferPool {
         }
 
         synchronized void release(ByteBuffer buffer) {
-            if (free.size() < max) {
+            if (free.size() < max && buffer.capacity() == bytes) {
                 free.addLast(buffer);
             }
         }

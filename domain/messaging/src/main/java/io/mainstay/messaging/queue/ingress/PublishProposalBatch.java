@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.PublishReply;
 
 import org.jspecify.annotations.Nullable;
@@ -34,10 +35,17 @@ final class PublishProposalBatch implements Proposal.Completion {
     /// The highest id among the target queues of the batch.
     long newestQueue;
 
+    /// Whether it waits for the group's earlier batches, because other groups send the same chunk.
+    boolean goesAlone;
+
     private final List<PublishSink> sinks = new ArrayList<>(INITIAL_CAPACITY);
     private final List<PublishListener> listeners = new ArrayList<>(INITIAL_CAPACITY);
     private long[] sequences = new long[INITIAL_CAPACITY];
     private int[] bytes = new int[INITIAL_CAPACITY];
+
+    private @Nullable Chunk deferred;
+
+    private record Chunk(long process, long upload, ByteBuffer bytes) {}
 
     PublishProposalBatch(int expectedBytes, ProposalBufferPool buffers, Runnable whenDone) {
         this.buffers = buffers;
@@ -50,12 +58,35 @@ final class PublishProposalBatch implements Proposal.Completion {
     /// to the returned buffer at once.
     ByteBuffer begin(int version, int bytes) {
         if (!proposal.hasCapacity(bytes)) {
-            ByteBuffer larger = buffers.acquire(Proposal.MAX_BYTES);
-            proposal.moveTo(larger);
-            buffers.release(buffer);
-            buffer = larger;
+            moveTo(buffers.acquire(Proposal.MAX_BYTES));
         }
         return proposal.addInPlace(MachineId.QUEUES, version, bytes);
+    }
+
+    /// Makes a chunk the batch's only command. It is copied by [#writeDeferredChunk], so that a large
+    /// message is in the heap once, however many groups it waits for.
+    void deferChunk(long process, long upload, ByteBuffer bytes) {
+        deferred = new Chunk(process, upload, bytes);
+    }
+
+    /// Call it before proposing the batch.
+    void writeDeferredChunk() {
+        Chunk chunk = deferred;
+        if (chunk == null) {
+            return;
+        }
+        deferred = null;
+        int commandBytes = QueueCommandCodec.CHUNK_HEADER_BYTES + chunk.bytes.remaining();
+        moveTo(ByteBuffer.allocate(Proposal.ENTRY_HEADER_BYTES + commandBytes + 64));
+        ByteBuffer target = begin(QueueCommandCodec.VERSION, commandBytes);
+        QueueCommandCodec.writeChunkHeader(target, chunk.process, chunk.upload);
+        target.put(chunk.bytes);
+    }
+
+    private void moveTo(ByteBuffer larger) {
+        proposal.moveTo(larger);
+        buffers.release(buffer);
+        buffer = larger;
     }
 
     /// Registers a message that was written to the proposal. A message that needs only in-memory

@@ -36,7 +36,8 @@ public final class QueueIngress {
     /// large.
     public static final int MAX_UNCHUNKED_BYTES = 900 << 10;
 
-    public static final int CHUNK_BYTES = 512 << 10;
+    /// Below half a region of G1, which gives whole regions to larger arrays.
+    public static final int CHUNK_BYTES = 500 << 10;
 
     private static final PublishListener NO_OP_LISTENER = (sequence, outcome) -> {};
 
@@ -121,6 +122,29 @@ public final class QueueIngress {
             PublishSink sink,
             PublishListener listener,
             long sequence) {
+        return publish(message, null, targets, durability, sink, listener, sequence);
+    }
+
+    /// Returns a copy of the body that several groups can share, or `null` if it is small.
+    public static @Nullable ByteBuffer shareableBody(OutgoingMessage message) {
+        return message.bodyBytes() > MAX_UNCHUNKED_BYTES ? copyBody(message) : null;
+    }
+
+    private static ByteBuffer copyBody(OutgoingMessage message) {
+        ByteBuffer body = ByteBuffer.allocate(message.bodyBytes());
+        message.copyBody(body);
+        return body.flip();
+    }
+
+    /// @param sharedBody the result of [#shareableBody]
+    public int publish(
+            OutgoingMessage message,
+            @Nullable ByteBuffer sharedBody,
+            long[] targets,
+            Durability durability,
+            PublishSink sink,
+            PublishListener listener,
+            long sequence) {
         int count = targets.length / 2;
         byte[] exchange = utf8(message.exchange());
         byte[] routingKey = utf8(message.routingKey());
@@ -132,7 +156,16 @@ public final class QueueIngress {
                         + StoredMessage.bytes(
                                 exchange, routingKey, properties.remaining(), message.bodyBytes());
         if (bytes > MAX_UNCHUNKED_BYTES) {
-            publishChunked(message, targets, durability, sink, listener, sequence);
+            ByteBuffer body = sharedBody == null ? copyBody(message) : sharedBody;
+            publishChunked(
+                    message,
+                    body,
+                    sharedBody != null,
+                    targets,
+                    durability,
+                    sink,
+                    listener,
+                    sequence);
             return bytes;
         }
         synchronized (lock) {
@@ -158,6 +191,8 @@ public final class QueueIngress {
     /// Sends the body as chunks, followed by a command that assembles the message.
     private void publishChunked(
             OutgoingMessage message,
+            ByteBuffer body,
+            boolean isShared,
             long[] targets,
             Durability durability,
             PublishSink sink,
@@ -166,27 +201,23 @@ public final class QueueIngress {
         int count = targets.length / 2;
         long process = uploadIds.process();
         long upload = uploadIds.next();
-        ByteBuffer body = ByteBuffer.allocate(message.bodyBytes());
-        message.copyBody(body);
-        body.flip();
         byte[] exchange = utf8(message.exchange());
         byte[] routingKey = utf8(message.routingKey());
         ByteBuffer properties = message.properties();
         synchronized (lock) {
             int chunks = 0;
-            while (body.hasRemaining()) {
-                int chunkBytes = Math.min(CHUNK_BYTES, body.remaining());
-                PublishProposalBatch batch =
-                        batchWithSpace(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
-                ByteBuffer target =
-                        batch.begin(
-                                QueueCommandCodec.VERSION,
-                                QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
-                QueueCommandCodec.writeChunkHeader(target, process, upload);
-                target.put(body.slice(body.position(), chunkBytes));
-                body.position(body.position() + chunkBytes);
+            if (openBatch != null) {
+                fullBatches.add(openBatch);
+                openBatch = null;
+            }
+            for (int at = 0; at < body.limit(); at += CHUNK_BYTES) {
+                ByteBuffer chunk = body.slice(at, Math.min(CHUNK_BYTES, body.limit() - at));
+                PublishProposalBatch batch = newBatch(0);
+                batch.deferChunk(process, upload, chunk);
+                batch.goesAlone = isShared;
                 // Only the last command's outcome is reported. It fails if a chunk is missing.
                 batch.add(sink, NO_OP_LISTENER, 0, 0, durability);
+                fullBatches.add(batch);
                 chunks++;
             }
             byte[] publisher = publisher(message);
@@ -219,15 +250,15 @@ public final class QueueIngress {
             if (batch != null) {
                 fullBatches.add(batch);
             }
-            long number = ++batchCount;
-            batch =
-                    new PublishProposalBatch(
-                            Math.max(lastBytes, bytes + 64),
-                            buffers,
-                            () -> onBatchCompleted(number));
+            batch = newBatch(Math.max(lastBytes, bytes + 64));
             openBatch = batch;
         }
         return batch;
+    }
+
+    private PublishProposalBatch newBatch(int expectedBytes) {
+        long number = ++batchCount;
+        return new PublishProposalBatch(expectedBytes, buffers, () -> onBatchCompleted(number));
     }
 
     /// Proposes batches up to the in-flight limit. The rest follow automatically.
@@ -251,7 +282,10 @@ public final class QueueIngress {
             nextLog = null;
         }
         proposing = true;
-        while (inFlight < MAX_IN_FLIGHT) {
+        while (inFlight
+                < (!fullBatches.isEmpty() && fullBatches.getFirst().goesAlone
+                        ? 1
+                        : MAX_IN_FLIGHT)) {
             PublishProposalBatch batch = fullBatches.poll();
             if (batch == null) {
                 batch = openBatch;
@@ -261,6 +295,7 @@ public final class QueueIngress {
                 break;
             }
             inFlight++;
+            batch.writeDeferredChunk();
             lastBytes = batch.proposal.bytes();
             log.propose(batch.proposal, batch.newestQueue);
         }

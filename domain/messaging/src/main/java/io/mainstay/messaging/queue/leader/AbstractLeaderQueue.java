@@ -101,7 +101,8 @@ abstract class AbstractLeaderQueue {
     /// Called when the consumer's window has capacity again.
     abstract void onWindowOpened(QueueConsumerState consumer);
 
-    abstract void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done);
+    abstract void get(
+            BasicGetOwner getOwner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done);
 
     /// Settles the owner's unacked messages in this range that it has received.
     abstract void settle(DeliveryOwner owner, long first, long last, Settlement settlement);

@@ -3,6 +3,7 @@ package io.mainstay.messaging.queue.leader;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 
 /// Lets the queues that read the same large message share one copy of it. It compares contents and
 /// retains no message, so it never needs invalidation. Thread-safe.
@@ -16,16 +17,23 @@ final class LargeMessageInterner {
     /// Returns a copy, which the caller must not modify.
     ByteBuffer copyOf(ByteBuffer message) {
         return ByteBuffer.wrap(
-                message.remaining() < MIN_BYTES ? toArray(message) : intern(message));
+                message.remaining() < MIN_BYTES
+                        ? toArray(message)
+                        : intern(message, () -> toArray(message)));
     }
 
-    private synchronized byte[] intern(ByteBuffer message) {
+    /// Like [#copyOf], for a message that is a whole array which the caller gives up.
+    ByteBuffer adopt(ByteBuffer message) {
+        return ByteBuffer.wrap(intern(message, message::array));
+    }
+
+    private synchronized byte[] intern(ByteBuffer message, Supplier<byte[]> ownCopy) {
         for (WeakReference<byte[]> reference : recent) {
             if (reference.get() instanceof byte[] known && message.equals(ByteBuffer.wrap(known))) {
                 return known;
             }
         }
-        byte[] copy = toArray(message);
+        byte[] copy = ownCopy.get();
         recent.addFirst(new WeakReference<>(copy));
         if (recent.size() > MAX_RECENT) {
             recent.removeLast();

@@ -334,10 +334,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done) {
+    void get(BasicGetOwner getOwner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         markUsed();
         attachSession(getOwner.outbox);
-        gets.add(getOwner, autoAck, done);
+        gets.add(getOwner, autoAck, maxBodyBytes, done);
     }
 
     @Override

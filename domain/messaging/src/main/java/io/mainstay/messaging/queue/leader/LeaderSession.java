@@ -32,7 +32,11 @@ public interface LeaderSession {
     boolean awaitsPendingPublishes();
 
     /// See [io.mainstay.messaging.api.QueueSession#get].
-    void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
+    void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done);
+
+    default void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        get(queue, autoAck, Integer.MAX_VALUE, done);
+    }
 
     /// Settles messages from [#get], in the given order.
     void settleGot(QueueView queue, long[] sequences, Settlement settlement);

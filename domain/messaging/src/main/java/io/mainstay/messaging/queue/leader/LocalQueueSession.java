@@ -110,10 +110,10 @@ public final class LocalQueueSession implements LeaderSession {
     }
 
     @Override
-    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+    public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         request(
                 queue,
-                target -> target.get(getOwner, autoAck, done),
+                target -> target.get(getOwner, autoAck, maxBodyBytes, done),
                 rejection ->
                         done.accept(
                                 new GetOutcome.Failed(rejection.reason(), rejection.message())));

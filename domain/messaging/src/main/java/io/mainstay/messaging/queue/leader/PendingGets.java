@@ -22,6 +22,7 @@ final class PendingGets {
     static final class Get {
         final BasicGetOwner owner;
         final boolean autoAck;
+        private final int maxBodyBytes;
         private final Consumer<GetOutcome> done;
 
         /// The queue was empty, and earlier publishes are not applied yet.
@@ -30,9 +31,11 @@ final class PendingGets {
         /// All earlier publishes are applied.
         private boolean publishesApplied;
 
-        private Get(BasicGetOwner owner, boolean autoAck, Consumer<GetOutcome> done) {
+        private Get(
+                BasicGetOwner owner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
             this.owner = owner;
             this.autoAck = autoAck;
+            this.maxBodyBytes = maxBodyBytes;
             this.done = done;
         }
 
@@ -51,9 +54,16 @@ final class PendingGets {
         return waiting.isEmpty();
     }
 
-    void add(BasicGetOwner owner, boolean autoAck, Consumer<GetOutcome> done) {
-        waiting.add(new Get(owner, autoAck, done));
+    void add(BasicGetOwner owner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
+        waiting.add(new Get(owner, autoAck, maxBodyBytes, done));
         dispatcher.markForFlush(owner.outbox);
+    }
+
+    /// Responds to the next requests for as long as the queue's head is too large for them.
+    void rejectSmallerThan(int bodyBytes) {
+        while (!waiting.isEmpty() && waiting.getFirst().maxBodyBytes < bodyBytes) {
+            respondAndFlush(waiting.removeFirst(), new GetOutcome.TooLarge(bodyBytes));
+        }
     }
 
     /// Removes and returns the next request. The caller must respond to it.

@@ -72,6 +72,10 @@ final class QueueDeliveryLoop {
     /// Delivers as many messages as possible. Returns whether more work is ready at once.
     boolean deliver(ReadyMessages messages) {
         boolean more = scanner != null && scanner.deliver(messages);
+        if (isScanning() && !more && !readAhead.isFetching()) {
+            // Every consumer with capacity has seen the loaded messages.
+            readAhead.evictLargeUnderPressure();
+        }
         return deliverHeads(messages) || more;
     }
 
@@ -102,6 +106,7 @@ final class QueueDeliveryLoop {
                 left--;
                 continue;
             }
+            gets.rejectSmallerThan(entry.bodyBytes());
             ByteBuffer body =
                     reservations.ensureReserved(queue.state(), sequence)
                             ? readAhead.getOrFetch(sequence, entry, demand)

@@ -154,6 +154,10 @@ final class QueueReadAhead {
         }
     }
 
+    boolean isFetching() {
+        return fetching;
+    }
+
     boolean isEmpty() {
         return fetched.isEmpty();
     }
@@ -231,7 +235,11 @@ final class QueueReadAhead {
                                 .messageLoader()
                                 .load(queue.view.id(), request.entry, request.chunks);
                 // Copy the message, so that it does not retain the whole batch it was written in.
-                found.put(request.sequence, INTERNER.copyOf(message));
+                found.put(
+                        request.sequence,
+                        request.chunks.length > 0
+                                ? INTERNER.adopt(message)
+                                : INTERNER.copyOf(message));
             } catch (RemoteReadException e) {
                 dispatcher.submit(
                         () -> {

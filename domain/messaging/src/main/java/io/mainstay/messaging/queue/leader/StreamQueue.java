@@ -295,7 +295,7 @@ class StreamQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done) {
+    void get(BasicGetOwner getOwner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         GetOutcome rejected =
                 new GetOutcome.Failed(
                         Reason.PRECONDITION_FAILED,

@@ -92,6 +92,11 @@ final class StreamReadAhead {
         }
     }
 
+    /// Drops the loaded messages, which [#peek] then reads again.
+    void evictAll() {
+        fetched.clear();
+    }
+
     private void fetch(PriorityLevel level, long offset) {
         EntryBlock known = block;
         EntryBlock entries = known == null || offset >= known.end() ? level.blockOf(offset) : known;

@@ -12,6 +12,8 @@ final class StreamReader {
     /// Limits the messages that the selector skips per turn, in [QueueConsumerState#scanCost] units.
     private static final int SKIP_BUDGET = 256;
 
+    private static final int LARGE_BYTES = 1 << 20;
+
     final QueueConsumerState consumer;
 
     /// Whether the reader is in the stream's run queue.
@@ -24,6 +26,10 @@ final class StreamReader {
 
     /// The next offset to deliver, unless retention removes it first.
     private long next;
+
+    /// Whether the last message was large. Such messages are read only when the consumer has
+    /// capacity, because each stalled reader would keep one in the heap.
+    private boolean expectsLarge;
 
     StreamReader(
             QueueDispatcher dispatcher, StreamQueue queue, QueueConsumerState consumer, long next) {
@@ -43,10 +49,13 @@ final class StreamReader {
         int skipBudget = SKIP_BUDGET;
         while (count < max && skipBudget > 0 && isBelowPrefetch() && consumer.hasCredit()) {
             next = Math.max(next, level.floor());
-            if (next >= level.tail()) {
+            if (next >= level.tail() || (expectsLarge && !consumer.hasCapacity())) {
                 break;
             }
             StoredMessage message = readAhead.peek(level, next);
+            if (message != null) {
+                expectsLarge = message.bodyBytes() > LARGE_BYTES;
+            }
             if (message != null && consumer.hasSelector()) {
                 skipBudget -= consumer.scanCost(message);
                 if (!consumer.matches(message)) {
@@ -65,6 +74,9 @@ final class StreamReader {
             consumer.deliver(new Delivery(next, false, 0, message));
             next++;
             count++;
+        }
+        if (expectsLarge && skipBudget > 0 && count < max) {
+            readAhead.evictAll();
         }
         if (next >= level.tail() || !isBelowPrefetch() || !consumer.hasCredit()) {
             consumer.completeDrain(dispatcher);

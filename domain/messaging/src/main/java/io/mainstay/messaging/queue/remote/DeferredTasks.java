@@ -14,7 +14,7 @@ final class DeferredTasks {
     private final LongSupplier nowMs;
     private final List<Attempt> attempts = new ArrayList<>();
 
-    private record Attempt(BooleanSupplier work, Runnable onTimeout, long sinceMs) {}
+    private record Attempt(BooleanSupplier work, Runnable onTimeout, long deadlineMs) {}
 
     /// @param nowMs monotonic time
     DeferredTasks(LongSupplier nowMs) {
@@ -24,8 +24,12 @@ final class DeferredTasks {
     /// @param work returns true when it is complete
     /// @param onTimeout runs if `work` has not completed within the timeout
     void runOrDefer(BooleanSupplier work, Runnable onTimeout) {
+        runOrDefer(work, onTimeout, TIMEOUT_MS);
+    }
+
+    void runOrDefer(BooleanSupplier work, Runnable onTimeout, long timeoutMs) {
         if (!work.getAsBoolean()) {
-            attempts.add(new Attempt(work, onTimeout, nowMs.getAsLong()));
+            attempts.add(new Attempt(work, onTimeout, nowMs.getAsLong() + timeoutMs));
         }
     }
 
@@ -34,16 +38,16 @@ final class DeferredTasks {
     }
 
     void retryAll() {
-        long cutoffMs = nowMs.getAsLong() - TIMEOUT_MS;
+        long now = nowMs.getAsLong();
         attempts.removeIf(
                 attempt -> {
                     if (attempt.work.getAsBoolean()) {
                         return true;
                     }
-                    if (attempt.sinceMs <= cutoffMs) {
+                    if (attempt.deadlineMs <= now) {
                         attempt.onTimeout.run();
                     }
-                    return attempt.sinceMs <= cutoffMs;
+                    return attempt.deadlineMs <= now;
                 });
     }
 }

@@ -170,27 +170,35 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
     }
 
     @Override
-    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+    public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         RemoteQueueSession next = remote;
         if (next != null) {
-            next.get(queue, autoAck, done);
+            next.get(queue, autoAck, maxBodyBytes, done);
             return;
         }
-        local.get(queue, autoAck, outcome -> onGetOutcome(queue, autoAck, outcome, done));
+        local.get(
+                queue,
+                autoAck,
+                maxBodyBytes,
+                outcome -> onGetOutcome(queue, autoAck, maxBodyBytes, outcome, done));
     }
 
     private void onGetOutcome(
-            QueueView queue, boolean autoAck, GetOutcome outcome, Consumer<GetOutcome> done) {
+            QueueView queue,
+            boolean autoAck,
+            int maxBodyBytes,
+            GetOutcome outcome,
+            Consumer<GetOutcome> done) {
         boolean retry =
                 switch (outcome) {
                     case GetOutcome.Failed(Reason reason, String _) ->
                             reason == Reason.INACCESSIBLE && tryFailOver();
                     // The new leader does not know of this delivery.
                     case GetOutcome.Fetched _ -> remote != null && !autoAck;
-                    case GetOutcome.Empty _ -> false;
+                    case GetOutcome.Empty _, GetOutcome.TooLarge _ -> false;
                 };
         if (retry) {
-            failOver().get(queue, autoAck, done);
+            failOver().get(queue, autoAck, maxBodyBytes, done);
             return;
         }
         if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {

@@ -4,8 +4,9 @@ import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -21,12 +22,13 @@ import java.util.function.Consumer;
 /// `last` is 1 in the frame that completes a payload. Frames of different sessions may interleave.
 final class FrameSplitter {
 
-    static final int MAX_FRAME_BYTES = 512 << 10;
+    /// Below half a region of G1, which gives whole regions to larger arrays.
+    static final int MAX_FRAME_BYTES = 504 << 10;
 
     private static final int HEADER_BYTES = Long.BYTES + 1;
 
     /// Partially received payloads, by session.
-    private final Map<Long, ByteArrayOutputStream> partial = new ConcurrentHashMap<>();
+    private final Map<Long, List<ByteBuffer>> partial = new ConcurrentHashMap<>();
 
     /// A complete payload.
     record SessionPayload(long session, ByteBuffer bytes) {}
@@ -51,21 +53,18 @@ final class FrameSplitter {
                 frame.remaining());
         long session = frame.getLong();
         boolean last = frame.get() == 1;
-        ByteArrayOutputStream buffer = partial.get(session);
-        if (last && buffer == null) {
+        if (last && !partial.containsKey(session)) {
             return new SessionPayload(session, frame.slice());
         }
-        if (buffer == null) {
-            buffer = new ByteArrayOutputStream(2 * MAX_FRAME_BYTES);
-            partial.put(session, buffer);
-        }
-        byte[] fragment = new byte[frame.remaining()];
-        frame.get(fragment);
-        buffer.writeBytes(fragment);
+        List<ByteBuffer> fragments = partial.computeIfAbsent(session, _ -> new ArrayList<>());
+        fragments.add(frame.slice());
         if (!last) {
             return null;
         }
         partial.remove(session);
-        return new SessionPayload(session, ByteBuffer.wrap(buffer.toByteArray()));
+        ByteBuffer whole =
+                ByteBuffer.allocate(fragments.stream().mapToInt(ByteBuffer::remaining).sum());
+        fragments.forEach(whole::put);
+        return new SessionPayload(session, whole.flip());
     }
 }

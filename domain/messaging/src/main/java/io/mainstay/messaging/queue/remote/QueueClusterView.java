@@ -26,4 +26,9 @@ public interface QueueClusterView {
     default @Nullable QueueDispatcher localReplica(int group) {
         return null;
     }
+
+    /// Whether all nodes know [SessionRequest.GetUpTo].
+    default boolean supportsGetUpTo() {
+        return false;
+    }
 }

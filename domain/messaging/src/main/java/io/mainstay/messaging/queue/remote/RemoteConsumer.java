@@ -36,6 +36,8 @@ final class RemoteConsumer implements QueueConsumer {
     /// Deliveries that wait for capacity in the window.
     private final ArrayDeque<Delivery> buffered = new ArrayDeque<>();
 
+    private final OfferedDelivery offered;
+
     /// Bytes forwarded to the client and not yet credited to the leader.
     private long forwardedBytes;
 
@@ -76,6 +78,7 @@ final class RemoteConsumer implements QueueConsumer {
         this.queue = queue;
         this.spec = spec;
         this.listener = listener;
+        this.offered = new OfferedDelivery(spec.window());
         this.unacked = prior == null ? new ClientUnacked() : prior.unacked;
         this.subscribed = prior != null;
         this.resumePoint = prior == null ? 0 : prior.resumePoint;
@@ -105,6 +108,7 @@ final class RemoteConsumer implements QueueConsumer {
 
     /// Subscribes, or resumes, on a leader that does not know this consumer yet.
     void subscribe() {
+        offered.clear();
         sendConsume();
         receivedCount = 0;
         if (creditEpoch > 0) {
@@ -202,11 +206,28 @@ final class RemoteConsumer implements QueueConsumer {
         forward();
     }
 
+    void onOffer(long offer, int bodyBytes) {
+        if (!cancelled) {
+            offered.onOffer(offer, bodyBytes);
+            forward();
+        }
+    }
+
+    void onOfferWithdrawn(long offer) {
+        offered.onWithdrawn(offer);
+    }
+
+    /// Called when no further delivery can arrive.
+    void releaseOffer() {
+        offered.clear();
+    }
+
     void onAckTimeout(long sequence, long timeoutMs) {
         listener.onAckTimeout(this, sequence, timeoutMs);
     }
 
     void onCancelled(String reason) {
+        offered.clear();
         buffered.clear();
         if (!cancelled) {
             listener.onCancelled(this, reason);
@@ -221,13 +242,17 @@ final class RemoteConsumer implements QueueConsumer {
     }
 
     private void forward() {
-        DeliveryWindow window = spec.window();
         for (Delivery next = buffered.peek(); next != null; next = buffered.peek()) {
-            if (window != null && !window.tryAcquire(next.message().bodyBytes())) {
+            int bodyBytes = next.message().bodyBytes();
+            if (!offered.tryUse(bodyBytes) && !tryAcquire(bodyBytes)) {
                 return;
             }
             buffered.remove();
             forward(next);
+        }
+        long offer = offered.tryReserve();
+        if (offer != OfferedDelivery.NONE) {
+            channel.send(new SessionRequest.Grant(number, offer));
         }
         Runnable done = onDrained;
         if (done != null && isDrainedAtLeader) {
@@ -235,6 +260,13 @@ final class RemoteConsumer implements QueueConsumer {
             credit = 0;
             done.run();
         }
+    }
+
+    private boolean tryAcquire(int bodyBytes) {
+        DeliveryWindow window = spec.window();
+        return window == null
+                || window.tryAcquire(bodyBytes)
+                || (offered.yieldReservation() && window.tryAcquire(bodyBytes));
     }
 
     private void forward(Delivery delivery) {
@@ -248,7 +280,8 @@ final class RemoteConsumer implements QueueConsumer {
         credit--;
         listener.onDelivery(this, delivery);
         forwardedBytes += RemoteDeliveryWindow.cost(delivery.message().bodyBytes());
-        if (forwardedBytes >= RemoteDeliveryWindow.MAX_BYTES / 4) {
+        if (forwardedBytes >= RemoteDeliveryWindow.CREDIT_BYTES) {
+
             channel.send(new SessionRequest.Credit(number, forwardedBytes));
             forwardedBytes = 0;
         }
@@ -331,12 +364,14 @@ final class RemoteConsumer implements QueueConsumer {
         channel.call(
                 call -> new SessionRequest.Cancel(call, number),
                 response -> {
+                    offered.clear();
                     drainBuffer();
                     cancelled = true;
                     releaseIfDone();
                     done.run();
                 },
                 () -> {
+                    offered.clear();
                     buffered.clear();
                     cancelled = true;
                     releaseIfDone();

@@ -155,12 +155,21 @@ final class RemoteQueueSession
     }
 
     @Override
-    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+    public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
+        boolean isLimited = maxBodyBytes != Integer.MAX_VALUE && manager.supportsGetUpTo();
         call(
                 queue,
-                call -> new SessionRequest.Get(call, queue.id(), autoAck),
+                call ->
+                        isLimited
+                                ? new SessionRequest.GetUpTo(
+                                        call, queue.id(), autoAck, maxBodyBytes)
+                                : new SessionRequest.Get(call, queue.id(), autoAck),
                 response ->
-                        done.accept(toGetOutcome(queue, autoAck, (SessionResponse.Got) response)),
+                        done.accept(
+                                response instanceof SessionResponse.TooLarge(long _, int bodyBytes)
+                                        ? new GetOutcome.TooLarge(bodyBytes)
+                                        : toGetOutcome(
+                                                queue, autoAck, (SessionResponse.Got) response)),
                 rejected ->
                         done.accept(new GetOutcome.Failed(rejected.reason(), rejected.message())));
     }
@@ -294,7 +303,12 @@ final class RemoteQueueSession
     }
 
     @Override
-    public void close(Runnable done) {
+    public void close(Runnable closed) {
+        Runnable done =
+                () -> {
+                    consumers.values().forEach(RemoteConsumer::releaseOffer);
+                    closed.run();
+                };
         if (replicaSession != null) {
             replicaSession.close();
         }
@@ -366,6 +380,10 @@ final class RemoteQueueSession
                     cancelled.onCancelled(why);
                 }
             }
+            case SessionResponse.Offer(long number, long offer, int bodyBytes) ->
+                    dispatch(number, consumer -> consumer.onOffer(offer, bodyBytes));
+            case SessionResponse.OfferWithdrawn(long number, long offer) ->
+                    dispatch(number, consumer -> consumer.onOfferWithdrawn(offer));
             case SessionResponse.Drained(long number, long drain) ->
                     dispatch(number, consumer -> consumer.onDrained(drain));
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->

@@ -10,15 +10,18 @@ import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's side of a remote consumer. Forwards the consumer's events to its node.
-final class ServedConsumer implements DeliveryListener {
+final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Listener {
+    /// The time after which a grant is returned, because its message has gone to another consumer.
+    private static final long GRANT_TIMEOUT_MS = 2_000;
 
     private final ServedSession session;
     private final long number;
-    private final RemoteDeliveryWindow window = new RemoteDeliveryWindow();
+    private final RemoteDeliveryWindow window;
     private @Nullable QueueConsumer consumer;
     private long deliveryCount;
 
-    ServedConsumer(ServedSession session, long number) {
+    ServedConsumer(ServedSession session, long number, @Nullable RemoteDeliveryBudget budget) {
+        this.window = new RemoteDeliveryWindow(budget, this);
         this.session = session;
         this.number = number;
     }
@@ -39,6 +42,34 @@ final class ServedConsumer implements DeliveryListener {
     void onCredit(long bytes) {
         if (window.addCredit(bytes)) {
             consumer().onWindowOpened();
+        }
+    }
+
+    @Override
+    public void onOffer(long offer, int bodyBytes) {
+        session.executeAndFlush(
+                () -> session.respond(new SessionResponse.Offer(number, offer, bodyBytes)));
+    }
+
+    @Override
+    public void onRoom() {
+        session.executeAndFlush(() -> consumer().onWindowOpened());
+    }
+
+    /// See [SessionRequest.Grant].
+    void onGrant(long offer, DeferredTasks tasks) {
+        if (window.onGranted(offer)) {
+            consumer().onWindowOpened();
+            tasks.runOrDefer(
+                    () -> !window.hasUnusedGrant(offer), () -> withdraw(offer), GRANT_TIMEOUT_MS);
+        }
+    }
+
+    private void withdraw(long offer) {
+        if (window.withdraw(offer)) {
+            session.executeAndFlush(
+                    () -> session.respond(new SessionResponse.OfferWithdrawn(number, offer)));
+            onRoom();
         }
     }
 

@@ -39,6 +39,9 @@ final class ServedSession {
 
     private static final int INITIAL_BUFFER_BYTES = 4 << 10;
 
+    /// Larger output is sent at once, because the next response would double its buffer.
+    private static final int MAX_BATCH_BYTES = 2 << 20;
+
     private final ServedSessionManager.Backend backend;
     private final int group;
     private final Executor executor;
@@ -97,7 +100,7 @@ final class ServedSession {
     }
 
     /// Runs a task for the remote connection, then sends its responses as one batch.
-    private void executeAndFlush(Runnable work) {
+    void executeAndFlush(Runnable work) {
         executor.execute(
                 () -> {
                     work.run();
@@ -107,6 +110,9 @@ final class ServedSession {
 
     void respond(SessionResponse response) {
         SessionResponseCodec.encode(out, response);
+        if (out.bytesWritten() > MAX_BATCH_BYTES) {
+            flush();
+        }
     }
 
     private void flush() {
@@ -162,20 +168,17 @@ final class ServedSession {
                     consumer.consumer().cancel(() -> respond(new SessionResponse.Done(call)));
                 }
             }
-            case SessionRequest.Forget(long number) -> consumers.remove(number);
-            case SessionRequest.Get get ->
-                    withQueue(
-                            get.call(),
-                            get.queue(),
-                            queue ->
-                                    session()
-                                            .get(
-                                                    queue,
-                                                    get.autoAck(),
-                                                    outcome ->
-                                                            respond(
-                                                                    toResponse(
-                                                                            get.call(), outcome))));
+            case SessionRequest.Grant(long number, long offer) -> {
+                ServedConsumer consumer = consumers.get(number);
+                if (consumer != null) {
+                    consumer.onGrant(offer, deferredTasks);
+                }
+            }
+            case SessionRequest.Forget(long number) -> removeConsumer(number);
+            case SessionRequest.Get(long call, long id, boolean autoAck) ->
+                    get(call, id, autoAck, Integer.MAX_VALUE);
+            case SessionRequest.GetUpTo(long call, long id, boolean autoAck, int maxBodyBytes) ->
+                    get(call, id, autoAck, maxBodyBytes);
             case SessionRequest.SettleGot settle -> {
                 QueueView queue = backend.queue(settle.queue());
                 if (queue != null) {
@@ -230,12 +233,18 @@ final class ServedSession {
             case SessionRequest.Commit commit -> commitWhenKnown(commit);
             case SessionRequest.Close(long call) -> {
                 ended = true;
+                pause();
                 onClosed.run();
                 close(() -> executeAndFlush(() -> respond(new SessionResponse.Done(call))));
             }
             case SessionRequest.Propose propose -> proposeWhenKnown(propose);
         }
         flush();
+    }
+
+    private void get(long call, long id, boolean autoAck, int maxBodyBytes) {
+        Consumer<GetOutcome> done = outcome -> respond(toResponse(call, outcome));
+        withQueue(call, id, queue -> session().get(queue, autoAck, maxBodyBytes, done));
     }
 
     /// Closes the previous session, which requeues the unacked messages that were not claimed.
@@ -272,6 +281,7 @@ final class ServedSession {
     /// Ends the session without notifying the remote node, which will not resume it.
     void abandon() {
         ended = true;
+        pause();
         onReady();
         if (session != null) {
             session.abandon();
@@ -315,6 +325,8 @@ final class ServedSession {
         return switch (outcome) {
             case GetOutcome.Fetched(var delivery, long left) ->
                     new SessionResponse.Got(call, delivery, left);
+            case GetOutcome.TooLarge(int bodyBytes) ->
+                    new SessionResponse.TooLarge(call, bodyBytes);
             case GetOutcome.Empty _ -> new SessionResponse.Got(call, null, 0);
             case GetOutcome.Failed(Reason reason, String message) ->
                     new SessionResponse.Rejected(call, reason, message);
@@ -327,8 +339,10 @@ final class ServedSession {
             respond(new SessionResponse.NotSubscribed(request.consumer(), Reason.NOT_FOUND, ""));
             return;
         }
-        ServedConsumer served = new ServedConsumer(this, request.consumer());
+        ServedConsumer served =
+                new ServedConsumer(this, request.consumer(), backend.deliveryBudget());
         ConsumerSpec spec = request.spec().withWindow(served.window());
+        removeConsumer(request.consumer());
         consumers.put(request.consumer(), served);
         SessionRequest.Resume earlier = request.resume();
         if (earlier == null) {
@@ -349,7 +363,10 @@ final class ServedSession {
     }
 
     void removeConsumer(long consumer) {
-        consumers.remove(consumer);
+        ServedConsumer removed = consumers.remove(consumer);
+        if (removed != null) {
+            removed.window().close();
+        }
     }
 
     /// Waits until the state machine knows the target queues; otherwise the messages would be

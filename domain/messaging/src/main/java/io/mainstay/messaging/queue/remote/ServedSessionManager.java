@@ -68,6 +68,11 @@ public final class ServedSessionManager {
 
         /// Returns `null` if the queue does not exist or this node does not know it yet.
         @Nullable QueueView queue(long id);
+
+        /// Returns the memory for a new consumer's deliveries; `null` below format level 6.
+        default @Nullable RemoteDeliveryBudget deliveryBudget() {
+            return null;
+        }
     }
 
     /// @param executor must run tasks sequentially; no task blocks

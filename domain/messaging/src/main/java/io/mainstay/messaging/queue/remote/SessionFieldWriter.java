@@ -26,9 +26,8 @@ final class SessionFieldWriter extends FieldWriter {
     }
 
     SessionFieldWriter bytes(ByteBuffer value) {
-        byte[] copy = new byte[value.remaining()];
-        value.duplicate().get(copy);
-        bytes(copy);
+        number(value.remaining());
+        raw(value.duplicate());
         return this;
     }
 

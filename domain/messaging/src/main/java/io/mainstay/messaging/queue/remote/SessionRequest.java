@@ -60,12 +60,20 @@ sealed interface SessionRequest {
     /// @param drain 0, or the number that [SessionResponse.Drained] returns
     record Flow(long consumer, long limit, long drain) implements SessionRequest {}
 
+    /// Accepts a [SessionResponse.Offer]: the node can forward that delivery at once. Since format
+    /// level 6.
+    record Grant(long consumer, long offer) implements SessionRequest {}
+
     record Cancel(long call, long consumer) implements SessionRequest {}
 
     /// Releases a consumer that is cancelled and has no unacked messages.
     record Forget(long consumer) implements SessionRequest {}
 
     record Get(long call, long queue, boolean autoAck) implements SessionRequest {}
+
+    /// A [Get] that may be answered with [SessionResponse.TooLarge]. Since format level 6.
+    record GetUpTo(long call, long queue, boolean autoAck, int maxBodyBytes)
+            implements SessionRequest {}
 
     record SettleGot(long queue, Settlement settlement, long[] sequences)
             implements SessionRequest {}

@@ -34,6 +34,8 @@ final class SessionRequestCodec {
     private static final int LEADER_ELECTED = 18;
     private static final int ALL_READY = 19;
     private static final int FLOW = 20;
+    private static final int GRANT = 21;
+    private static final int GET_UP_TO = 22;
 
     private SessionRequestCodec() {}
 
@@ -87,6 +89,14 @@ final class SessionRequestCodec {
             case SessionRequest.Forget(long consumer) -> out.number(FORGET).number(consumer);
             case SessionRequest.Get(long call, long queue, boolean autoAck) ->
                     out.number(GET).number(call).number(queue).flag(autoAck);
+            case SessionRequest.GetUpTo(long call, long queue, boolean autoAck, int maxBodyBytes) ->
+                    out.number(GET_UP_TO)
+                            .number(call)
+                            .number(queue)
+                            .flag(autoAck)
+                            .number(maxBodyBytes);
+            case SessionRequest.Grant(long consumer, long offer) ->
+                    out.number(GRANT).number(consumer).number(offer);
             case SessionRequest.SettleGot s -> {
                 out.number(SETTLE_GOT).number(s.queue()).number(s.settlement().number());
                 out.numbers(s.sequences());
@@ -148,6 +158,9 @@ final class SessionRequestCodec {
             case CANCEL -> new SessionRequest.Cancel(in.number(), in.number());
             case FORGET -> new SessionRequest.Forget(in.number());
             case GET -> new SessionRequest.Get(in.number(), in.number(), in.flag());
+            case GET_UP_TO ->
+                    new SessionRequest.GetUpTo(in.number(), in.number(), in.flag(), in.integer());
+            case GRANT -> new SessionRequest.Grant(in.number(), in.number());
             case SETTLE_GOT ->
                     new SessionRequest.SettleGot(in.number(), decodeSettlement(in), in.numbers());
             case PEEK ->

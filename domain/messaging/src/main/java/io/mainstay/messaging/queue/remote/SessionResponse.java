@@ -27,6 +27,13 @@ sealed interface SessionResponse {
     /// Ends the drain of a [SessionRequest.Flow].
     record Drained(long consumer, long drain) implements SessionResponse {}
 
+    /// Asks for a [SessionRequest.Grant], and replaces earlier offers; see [RemoteDeliveryWindow].
+    /// Since format level 6.
+    record Offer(long consumer, long offer, int bodyBytes) implements SessionResponse {}
+
+    /// Returns a grant that the leader has not used.
+    record OfferWithdrawn(long consumer, long offer) implements SessionResponse {}
+
     record TimedOut(long consumer, long sequence, long timeoutMs) implements SessionResponse {}
 
     /// The sender is not, or no longer, the raft group's leader. The session has ended.
@@ -48,6 +55,8 @@ sealed interface SessionResponse {
 
     /// @param delivery `null` if the queue was empty
     record Got(long call, @Nullable Delivery delivery, long readyLeft) implements CallResponse {}
+
+    record TooLarge(long call, int bodyBytes) implements CallResponse {}
 
     record Counted(long call, long messages) implements CallResponse {}
 

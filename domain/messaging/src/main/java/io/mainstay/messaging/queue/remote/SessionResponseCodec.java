@@ -30,6 +30,9 @@ final class SessionResponseCodec {
     private static final int PROPOSED = 13;
     private static final int NOT_LEADER = 14;
     private static final int DRAINED = 15;
+    private static final int OFFER = 16;
+    private static final int OFFER_WITHDRAWN = 17;
+    private static final int TOO_LARGE = 18;
 
     private static final int APPLIED = 0;
     private static final int ACCEPTED = 1;
@@ -58,6 +61,12 @@ final class SessionResponseCodec {
                     out.number(TIMED_OUT).number(consumer).number(sequence).number(timeoutMs);
             case SessionResponse.Drained(long consumer, long drain) ->
                     out.number(DRAINED).number(consumer).number(drain);
+            case SessionResponse.Offer(long consumer, long offer, int bodyBytes) ->
+                    out.number(OFFER).number(consumer).number(offer).number(bodyBytes);
+            case SessionResponse.OfferWithdrawn(long consumer, long offer) ->
+                    out.number(OFFER_WITHDRAWN).number(consumer).number(offer);
+            case SessionResponse.TooLarge(long call, int bodyBytes) ->
+                    out.number(TOO_LARGE).number(call).number(bodyBytes);
             case SessionResponse.Done(long call) -> out.number(DONE).number(call);
             case SessionResponse.Rejected(long call, Reason reason, String message) ->
                     out.number(REJECTED).number(call).number(reason.number()).text(message);
@@ -112,6 +121,9 @@ final class SessionResponseCodec {
             case CANCELLED -> new SessionResponse.Cancelled(in.number(), in.text());
             case TIMED_OUT -> new SessionResponse.TimedOut(in.number(), in.number(), in.number());
             case DRAINED -> new SessionResponse.Drained(in.number(), in.number());
+            case OFFER -> new SessionResponse.Offer(in.number(), in.number(), in.integer());
+            case OFFER_WITHDRAWN -> new SessionResponse.OfferWithdrawn(in.number(), in.number());
+            case TOO_LARGE -> new SessionResponse.TooLarge(in.number(), in.integer());
             case DONE -> new SessionResponse.Done(in.number());
             case REJECTED -> new SessionResponse.Rejected(in.number(), reason(in), in.text());
             case GOT -> {

@@ -23,6 +23,9 @@ import java.util.function.IntFunction;
 /// so messages derived from them may be duplicated but are never lost.
 final class MultiGroupCommit {
 
+    /// Larger steps run one after another, because each is encoded for its leader.
+    private static final long MAX_PARALLEL_BYTES = 8 << 20;
+
     private final IntFunction<LeaderSession> leaders;
     private final Consumer<Runnable> eventLoop;
     private final Consumer<Boolean> done;
@@ -143,6 +146,14 @@ final class MultiGroupCommit {
             callback.accept(true);
             return;
         }
+        if (groupSteps.size() > 1 && bodyBytesOf(groupSteps) > MAX_PARALLEL_BYTES) {
+            TreeMap<Integer, Step> rest = new TreeMap<>(groupSteps);
+            Map.Entry<Integer, Step> first = rest.pollFirstEntry();
+            run(
+                    Map.of(first.getKey(), first.getValue()),
+                    applied -> run(rest, others -> callback.accept(applied && others)));
+            return;
+        }
         AtomicInteger remaining = new AtomicInteger(groupSteps.size());
         AtomicBoolean allApplied = new AtomicBoolean(true);
         groupSteps.forEach(
@@ -165,5 +176,12 @@ final class MultiGroupCommit {
                                                         () -> callback.accept(allApplied.get()));
                                             }
                                         }));
+    }
+
+    private static long bodyBytesOf(Map<Integer, Step> groupSteps) {
+        return groupSteps.values().stream()
+                .flatMap(step -> step.messages.stream())
+                .mapToLong(each -> each.message().bodyBytes())
+                .sum();
     }
 }

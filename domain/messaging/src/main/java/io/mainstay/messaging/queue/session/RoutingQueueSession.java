@@ -19,7 +19,9 @@ import io.mainstay.messaging.queue.leader.CompletionCountdown;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 
 import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -103,18 +105,27 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
             long sequence) {
         throttle.onPublish(targets);
         if (PublishTargets.isSinglePart(targets)) {
-            send(targets.getFirst().group(), message, targets, listener, sequence);
+            send(targets.getFirst().group(), message, null, targets, listener, sequence);
             return;
         }
         List<PublishTargets.Part> parts = PublishTargets.split(message, targets);
         PublishOutcomeAggregator aggregator = new PublishOutcomeAggregator(listener, parts.size());
+        ByteBuffer body = QueueIngress.shareableBody(message);
         parts.forEach(
-                part -> send(part.group(), part.message(), part.queues(), aggregator, sequence));
+                part ->
+                        send(
+                                part.group(),
+                                part.message(),
+                                body,
+                                part.queues(),
+                                aggregator,
+                                sequence));
     }
 
     private void send(
             int group,
             OutgoingMessage message,
+            @Nullable ByteBuffer sharedBody,
             List<QueueView> queues,
             PublishListener listener,
             long sequence) {
@@ -123,6 +134,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         int bytes =
                 route.ingress.publish(
                         message,
+                        sharedBody,
                         PublishTargets.of(queues, message.priority()),
                         PublishTargets.durability(message, queues),
                         this,
@@ -185,11 +197,16 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     @Override
     public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        get(queue, autoAck, Integer.MAX_VALUE, done);
+    }
+
+    @Override
+    public void get(QueueView queue, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         LeaderSession leader = leader(queue);
         if (leader.awaitsPendingPublishes()) {
-            leader.get(queue, autoAck, done);
+            leader.get(queue, autoAck, maxBodyBytes, done);
         } else {
-            afterPublishes(queue, session -> session.get(queue, autoAck, done));
+            afterPublishes(queue, session -> session.get(queue, autoAck, maxBodyBytes, done));
         }
     }
 

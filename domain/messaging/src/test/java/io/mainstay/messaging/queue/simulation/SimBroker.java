@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.simulation;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -24,6 +25,7 @@ import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteDeliveryBudget;
 import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.queue.remote.SessionLink;
@@ -187,6 +189,16 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     private final class LocalBackend implements ServedSessionManager.Backend {
+        /// So small that many deliveries need a grant.
+        private final RemoteDeliveryBudget budget =
+                new RemoteDeliveryBudget(
+                        MemoryPool.withLimit(2_000), 2_000, MemoryPool.withLimit(1_000), 0);
+
+        @Override
+        public RemoteDeliveryBudget deliveryBudget() {
+            return budget;
+        }
+
         @Override
         public boolean isLeader(int group) {
             return hosts(group) && dispatcher(group).isLeader();

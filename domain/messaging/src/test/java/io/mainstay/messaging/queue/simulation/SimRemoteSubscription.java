@@ -29,7 +29,29 @@ final class SimRemoteSubscription implements DeliveryListener {
     private final long reader;
     private final int prefetch;
     private final TreeSet<Long> unacked = new TreeSet<>();
+    private final CountingWindow window = new CountingWindow();
     private boolean closed;
+
+    /// Counts the capacity that is acquired and not yet used: at most that of one grant.
+    private final class CountingWindow implements QueueSession.DeliveryWindow {
+        private int acquired;
+
+        @Override
+        public boolean tryAcquire(int bytes) {
+            require(++acquired <= 2, "%s has leaked capacity", SimRemoteSubscription.this);
+            return true;
+        }
+
+        @Override
+        public boolean hasCapacity() {
+            return true;
+        }
+
+        @Override
+        public void release(int bytes) {
+            require(--acquired >= 0, "%s has used capacity twice", SimRemoteSubscription.this);
+        }
+    }
 
     SimRemoteSubscription(
             QueueWorkload workload, SimRemoteNode node, QueueView queue, RandomGenerator random) {
@@ -49,7 +71,7 @@ final class SimRemoteSubscription implements DeliveryListener {
                                 false,
                                 prefetch,
                                 0,
-                                null,
+                                window,
                                 new StreamOffset.Next()),
                         this);
     }
@@ -81,6 +103,7 @@ final class SimRemoteSubscription implements DeliveryListener {
 
     @Override
     public void onDelivery(QueueConsumer source, Delivery delivery) {
+        window.release(delivery.message().bodyBytes());
         if (closed) {
             return;
         }
