@@ -27,7 +27,8 @@ class BusySystemTest {
                                 LoadCatalog.ROCKETMQ_4,
                                 LoadCatalog.ROCKETMQ_5,
                                 LoadCatalog.REDIS),
-                        EnumSet.complementOf(EnumSet.of(SystemFault.FULL_DISK)))
+                        EnumSet.complementOf(
+                                EnumSet.of(SystemFault.FULL_DISK, SystemFault.OVERLOAD)))
                 .run(directory, Path.of("target", "faults-busy.html"));
     }
 }

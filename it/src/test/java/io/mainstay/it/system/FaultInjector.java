@@ -3,13 +3,17 @@ package io.mainstay.it.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.cluster.ClusterFault;
+import io.mainstay.it.memory.Stall;
+import io.mainstay.it.memory.StalledClients;
 import io.mainstay.it.system.load.NodeCondition;
 import io.mainstay.it.system.load.QueueAdmin;
 import io.mainstay.it.system.load.RegisterLoad;
 import io.mainstay.testkit.NodeProcess;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -30,6 +34,7 @@ record FaultInjector(SystemCluster cluster, RunningLoads loads, int victim, Rand
 
     private static final int BALLAST_MESSAGE_BYTES = 512 << 10;
     private static final int BALLAST_BATCH = 16;
+    private static final int IDLE_CONNECTIONS = 100;
 
     private static final String BALLAST_QUEUE = "ballast";
 
@@ -75,6 +80,16 @@ record FaultInjector(SystemCluster cluster, RunningLoads loads, int victim, Rand
         cluster.nodes()
                 .forEach(node -> cluster.context.setCondition(node, NodeCondition.DISCONNECTED));
         disconnectOne(fault);
+    }
+
+    /// Stalls clients of every protocol at one node, until all loads have made progress beside them.
+    void overload() throws IOException {
+        NodeProcess node = cluster.nodes().get(victim);
+        try (var _ =
+                new StalledClients(
+                        node, cluster.context::port, List.of(Stall.values()), IDLE_CONNECTIONS)) {
+            loads.awaitProgress();
+        }
     }
 
     /// Fills the disk to the last byte, until the node lags by more than its readers may see.

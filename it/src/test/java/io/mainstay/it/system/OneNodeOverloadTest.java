@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class OneNodeOverloadTest {
     @ParameterizedTest
-    @CsvSource({"256, G1", "512, Serial"})
+    @CsvSource({"256, Serial", "512, G1"})
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void noOverloadStopsAnotherProtocol(
             int heapMib,

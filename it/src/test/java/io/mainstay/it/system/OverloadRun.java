@@ -123,7 +123,8 @@ final class OverloadRun implements AutoCloseable {
         if (row.store != null) {
             stores.deleteAll(row.store, target);
         }
-        loads.awaitProgress(row::affects);
+        // Two successes include one that began after the overload.
+        loads.awaitProgress(row::affects, 2, TIMEOUT);
     }
 
     /// Every protocol has a crowd of its own, so only the loads that need no full store must continue.

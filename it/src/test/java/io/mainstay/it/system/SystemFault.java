@@ -18,7 +18,8 @@ enum SystemFault {
     LINK_ONE_WAY(1, injector -> injector.disconnectAny(ClusterFault.LINK_ONE_WAY)),
     ISOLATION(3, FaultInjector::isolate),
     LONG_ISOLATION(1, injector -> injector.disconnectOne(ClusterFault.LONG_ALONE)),
-    FULL_DISK(1, FaultInjector::exhaustDisk);
+    FULL_DISK(1, FaultInjector::exhaustDisk),
+    OVERLOAD(1, FaultInjector::overload);
 
     private interface Injection {
         void run(FaultInjector injector) throws Exception;

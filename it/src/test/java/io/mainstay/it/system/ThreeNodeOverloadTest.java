@@ -1,11 +1,10 @@
 package io.mainstay.it.system;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -13,15 +12,11 @@ import java.util.concurrent.TimeUnit;
 /// See [OverloadRun].
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ThreeNodeOverloadTest {
-    @ParameterizedTest
-    @CsvSource({"512, G1", "256, Serial"})
+    @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void noOverloadStopsAnotherProtocol(
-            int heapMib,
-            String collector,
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+    void noOverloadStopsAnotherProtocol(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws Exception {
-        try (OverloadRun run = new OverloadRun(directory, 3, heapMib, collector)) {
+        try (OverloadRun run = new OverloadRun(directory, 3, 512, "Serial")) {
             run.run();
         }
     }

@@ -124,7 +124,7 @@ public final class CheckedClients {
             count("appends");
             return position;
         }
-        if (reply.toString().startsWith("-TRYAGAIN")) {
+        if (reply.toString().startsWith("-TRYAGAIN") || reply.toString().contains("OOM command")) {
             rejected.add(id);
         } else {
             check(reply.toString().startsWith("-UNKNOWN"), "unexpected reply: " + reply);

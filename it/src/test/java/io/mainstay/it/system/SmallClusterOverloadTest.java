@@ -1,0 +1,23 @@
+package io.mainstay.it.system;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// See [OverloadRun].
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class SmallClusterOverloadTest {
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void noOverloadStopsAnotherProtocol(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws Exception {
+        try (OverloadRun run = new OverloadRun(directory, 3, 256, "G1")) {
+            run.run();
+        }
+    }
+}
