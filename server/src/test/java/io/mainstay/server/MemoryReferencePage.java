@@ -27,15 +27,15 @@ final class MemoryReferencePage {
 
         Each kind of buffer or cache has a pool on every node. A pool's limit is the smaller of its own max and %d%% of what the
         other pools leave free, or %d%% for a cache. So the largest pool is limited first.
-                However little is free, each pool may have 1/%d of the memory. Where protocols share a pool, each has a part, such
-                as `socket-buffers/kafka`. A part may take what the others leave, and always 1/%d of the pool's limit.
+        However little is free, each pool may have 1/%d of the memory. Where protocols share a pool, each has a part, such
+        as `socket-buffers/kafka`. A part may take what the others leave, and always 1/%d of the pool's limit.
 
         `mainstay status --all`, the console's overview and `mainstay_memory_pool_used_bytes` show the pools.
 
         ### Heap
 
-        These pools share %d%% of the old generation, less %d MiB and the stored state, but at least 1/%d of the heap. The old
-        generation is the whole heap, or two thirds with the Serial collector.
+        These pools share %d%% of the usable heap, less %d MiB and the stored state, but at least 1/%d of the heap. The usable
+        heap is the whole heap, or with the Serial collector the old generation and a third of the rest.
 
         %s
         These are caches:
@@ -47,6 +47,7 @@ final class MemoryReferencePage {
         ### Direct memory
 
         These pools share %d%% of the direct memory, which equals the heap size by default, and on a small node %d%% less %d MiB, but at least half.
+        They get less, down to 1/%d, while the process has allocated more than %d%% in all.
 
         %s
         ## Other limits that grow with the heap
@@ -66,6 +67,8 @@ final class MemoryReferencePage {
                         PoolBalancer.DIRECT_PERCENT,
                         PoolBalancer.SMALL_DIRECT_PERCENT,
                         PoolBalancer.IDLE_DIRECT_BYTES >> 20,
+                        PoolBalancer.MIN_DIRECT_DIVISOR,
+                        PoolBalancer.ALLOCATED_DIRECT_PERCENT,
                         pools(Branch.DIRECT),
                         heapLimits());
     }
