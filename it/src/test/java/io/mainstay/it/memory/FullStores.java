@@ -15,10 +15,17 @@ import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Fills the stores of a node or a cluster until they reject writes, and remembers what they have
 /// acknowledged.
@@ -39,7 +46,16 @@ public final class FullStores {
     /// More than any heap of these tests holds.
     private static final int MAX_VALUES = 12_000;
 
-    private final Map<StoreKind, Integer> counts = new EnumMap<>(StoreKind.class);
+    /// Clients that write at once, because a busy cluster takes minutes to fill one by one.
+    private static final int CLIENTS = 8;
+
+    /// The numbers of the acknowledged values.
+    private final Map<StoreKind, NavigableSet<Integer>> stored = new EnumMap<>(StoreKind.class);
+
+    private interface ClientTask {
+        void run(StoreClient client) throws Exception;
+    }
+
     private int probes;
 
     public static List<String> jvmFlags(int heapMib, String collector) {
@@ -56,20 +72,49 @@ public final class FullStores {
 
     /// Returns the number of values that the store holds in the end.
     public int fill(StoreKind kind, TestNode node) throws Exception {
-        int count = counts.getOrDefault(kind, 0);
-        try (StoreClient client = StoreClient.open(kind, node)) {
-            while (client.put("large-" + count, value(count))) {
-                assertThat(++count).as("the values of %s", kind).isLessThan(MAX_VALUES);
+        NavigableSet<Integer> numbers =
+                stored.computeIfAbsent(kind, _ -> new ConcurrentSkipListSet<>());
+        AtomicInteger next = new AtomicInteger(numbers.isEmpty() ? 0 : numbers.last() + 1);
+        ClientTask untilRejected =
+                client -> {
+                    for (int i = next.getAndIncrement();
+                            client.put("large-" + i, value(i));
+                            i = next.getAndIncrement()) {
+                        assertThat(i).as("the values of %s", kind).isLessThan(MAX_VALUES);
+                        numbers.add(i);
+                    }
+                };
+        run(CLIENTS, kind, node, untilRejected);
+        // The reservations of concurrent writes may have caused the rejections.
+        run(1, kind, node, untilRejected);
+        return numbers.size();
+    }
+
+    private static void run(int clients, StoreKind kind, TestNode node, ClientTask task)
+            throws Exception {
+        List<Future<?>> results = new ArrayList<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+            for (int i = 0; i < clients; i++) {
+                StoreClient opened = StoreClient.open(kind, node);
+                results.add(
+                        threads.submit(
+                                () -> {
+                                    try (opened) {
+                                        task.run(opened);
+                                    }
+                                    return null;
+                                }));
             }
         }
-        counts.put(kind, count);
-        return count;
+        for (Future<?> result : results) {
+            result.get();
+        }
     }
 
     /// Checks that queues work, and that each store that was not filled accepts a small write.
     public void assertOthersWork(TestNode node) throws Exception {
         for (StoreKind kind : KINDS) {
-            if (!counts.containsKey(kind)) {
+            if (!stored.containsKey(kind)) {
                 try (StoreClient client = StoreClient.open(kind, node)) {
                     assertThat(client.put("small-" + probes++, "value"))
                             .as("a write to %s", kind)
@@ -92,13 +137,12 @@ public final class FullStores {
 
     /// Reads the first and the last value of each store, and every hundredth.
     public void assertReadable(TestNode node) throws Exception {
-        for (var store : counts.entrySet()) {
+        for (var store : stored.entrySet()) {
             try (StoreClient client = StoreClient.open(store.getKey(), node)) {
-                for (int i = 0; i < store.getValue(); i++) {
-                    int number = i;
-                    if (i % 100 == 0 || i == store.getValue() - 1) {
+                for (int number : store.getValue()) {
+                    if (number % 100 == 0 || number == store.getValue().last()) {
                         Conditions.await(
-                                "value " + i + " of " + store.getKey(),
+                                "value " + number + " of " + store.getKey(),
                                 TIMEOUT,
                                 () -> client.contains("large-" + number, value(number)));
                     }
@@ -108,11 +152,16 @@ public final class FullStores {
     }
 
     public void deleteAll(StoreKind kind, TestNode node) throws Exception {
-        try (StoreClient client = StoreClient.open(kind, node)) {
-            for (int i = counts.remove(kind) - 1; i >= 0; i--) {
-                client.delete("large-" + i);
-            }
-        }
+        NavigableSet<Integer> numbers = stored.remove(kind);
+        run(
+                CLIENTS,
+                kind,
+                node,
+                client -> {
+                    for (Integer i = numbers.pollLast(); i != null; i = numbers.pollLast()) {
+                        client.delete("large-" + i);
+                    }
+                });
     }
 
     static Object overview(TestNode node) throws Exception {
