@@ -1,6 +1,7 @@
 package io.mainstay.it.memory;
 
 import static io.mainstay.it.memory.FullStores.bytes;
+import static io.mainstay.it.memory.FullStores.liveBytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,8 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -65,18 +64,6 @@ class DefinitionMemoryTest {
             offsets.put(new TopicPartition(topic, i), new OffsetAndMetadata(0));
         }
         admin.alterConsumerGroupOffsets(group, offsets).all().get();
-    }
-
-    private static long liveBytes(NodeProcess node) throws IOException {
-        Process jcmd =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                                Long.toString(node.process().pid()),
-                                "GC.class_histogram")
-                        .start();
-        String histogram =
-                new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 
     private static void assertEstimated(NodeProcess node, String name, int count, Step step)

@@ -11,9 +11,13 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,5 +210,18 @@ public final class FullStores {
     static boolean hasProblem(TestNode node, String code) throws Exception {
         return CliJson.list(CliJson.at(overview(node), "health.problems"), "").stream()
                 .anyMatch(problem -> code.equals(CliJson.member(problem, "code")));
+    }
+
+    /// Returns the heap after a full collection.
+    public static long liveBytes(NodeProcess node) throws IOException {
+        Process jcmd =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                                Long.toString(node.process().pid()),
+                                "GC.class_histogram")
+                        .start();
+        String histogram =
+                new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.it.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.it.memory.FullStores;
@@ -32,6 +33,9 @@ final class OverloadRun implements AutoCloseable {
 
     /// The loads keep a little data of their own.
     private static final long IDLE_STATE_BYTES = 8 << 20;
+
+    /// The heap that no store or pool counts, with room for the garbage that a collection leaves.
+    private static final long MAX_UNCOUNTED_BYTES = 2 * PoolBalancer.IDLE_HEAP_BYTES;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final LoadContext context;
@@ -102,6 +106,12 @@ final class OverloadRun implements AutoCloseable {
             assertThat(loads.stop()).isEmpty();
             assertThat(loads.verify()).isEmpty();
         }
+        for (NodeProcess node : nodes) {
+            Conditions.await(
+                    "the heap of the deleted data",
+                    TIMEOUT,
+                    () -> uncountedBytes(node) < MAX_UNCOUNTED_BYTES);
+        }
         ExpectedFailures expected = ExpectedFailures.checkedIn();
         assertThat(context.violations()).filteredOn(each -> !expected.contains(each)).isEmpty();
         restartWithFullStores();
@@ -148,6 +158,15 @@ final class OverloadRun implements AutoCloseable {
                                                             && row.affects(operation)));
         }
         stores.assertReadable(target);
+    }
+
+    private static long uncountedBytes(NodeProcess node) throws Exception {
+        long bytes =
+                FullStores.liveBytes(node)
+                        - FullStores.bytes(node, "state.usedBytes")
+                        - FullStores.bytes(node, "buffers.usedBytes");
+        System.out.printf("  %d MiB of heap are not counted%n", bytes >> 20);
+        return bytes;
     }
 
     private void printPools() throws Exception {

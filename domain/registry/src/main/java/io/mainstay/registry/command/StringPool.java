@@ -9,6 +9,9 @@ package io.mainstay.registry.command;
 public final class StringPool {
     private static final int SIZE = 4_096;
 
+    /// The table outlives the instances, and no store counts it.
+    private static final int MAX_CHARS = 256;
+
     private final String[] strings = new String[SIZE];
 
     public StringPool() {
@@ -19,6 +22,9 @@ public final class StringPool {
     public String intern(String text) {
         if (text.isEmpty()) {
             return "";
+        }
+        if (text.length() > MAX_CHARS) {
+            return text;
         }
         int hash = text.hashCode();
         int index = (hash ^ hash >>> 15) & SIZE - 1;
