@@ -111,4 +111,22 @@ class SharedStateMemoryTest {
             assertThat(client.contains("i0", "a slightly longer value")).isTrue();
         }
     }
+
+    @Test
+    void anExistingCounterCountsWhileNewOnesAreRejected() throws Exception {
+        try (EmbeddedNode node = EmbeddedNode.start(home, "memory.state-bytes=256KiB")) {
+            String url = node.httpUrl() + "/api/v1/coordination/counters/" + "c".repeat(150);
+            int count = 0;
+            TestHttp.Response response;
+            do {
+                response = TestHttp.call("POST", url + count, "{\"add\":1}");
+                assertThat(++count).isLessThan(2_000);
+            } while (response.status() == 200);
+
+            assertThat(count).isGreaterThan(10);
+            assertThat(response.body()).contains("memory.state-bytes");
+            assertThat(TestHttp.call("POST", url + 0, "{\"add\":1}").status()).isEqualTo(200);
+            stores.assertOthersWork(node);
+        }
+    }
 }

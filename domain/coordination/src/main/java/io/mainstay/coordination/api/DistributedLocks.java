@@ -58,4 +58,7 @@ public interface DistributedLocks {
     /// Like [#await], for a counter.
     void awaitCounter(
             String name, LongPredicate condition, long waitMs, Consumer<@Nullable Long> done);
+
+    /// Returns why there is no memory for a new counter, or `null` if there is.
+    @Nullable String describeCounterExcess(String name);
 }

@@ -12,6 +12,7 @@ import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
 import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.state.LockSizes;
 import io.mainstay.coordination.state.NamespaceState;
 import io.mainstay.coordination.state.NamespaceState.LockListener;
 import io.mainstay.platform.Clock;
@@ -45,6 +46,11 @@ final class DistributedLockService implements DistributedLocks {
         /// @param freesSpace whether the command shrinks the state
         /// @param done receives the machine's reply, or a [ProposalFailure]
         void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done);
+
+        /// Returns why the locks' memory cannot grow by this size, or `null` if it can.
+        default @Nullable String describeExcess(long growthBytes) {
+            return null;
+        }
     }
 
     DistributedLockService(
@@ -217,5 +223,10 @@ final class DistributedLockService implements DistributedLocks {
     public void awaitCounter(
             String name, LongPredicate condition, long waitMs, Consumer<@Nullable Long> done) {
         counterWaiters.add(name, condition::test, deadlineNanos(waitMs), done::accept);
+    }
+
+    @Override
+    public @Nullable String describeCounterExcess(String name) {
+        return submitter.describeExcess(LockSizes.ofCounter(name));
     }
 }

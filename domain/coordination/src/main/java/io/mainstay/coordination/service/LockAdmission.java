@@ -12,6 +12,8 @@ import io.mainstay.coordination.service.DistributedLockService.CommandSubmitter;
 import io.mainstay.coordination.state.LockSizes;
 import io.mainstay.coordination.state.NamespaceState;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -36,6 +38,12 @@ record LockAdmission(StoreMemory memory, NamespaceState state, CommandSubmitter 
         } else {
             done.accept(new ProposalFailure(false, excess));
         }
+    }
+
+    @Override
+    public @Nullable String describeExcess(long growthBytes) {
+        long bytes = memory.usedBytes() + growthBytes;
+        return bytes > memory.limitBytes() ? memory.describeExcess(bytes) : null;
     }
 
     private long growthOf(CoordinationCommand command) {

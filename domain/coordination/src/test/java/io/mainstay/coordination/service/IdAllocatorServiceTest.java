@@ -160,6 +160,11 @@ class IdAllocatorServiceTest {
         }
 
         @Override
+        public @Nullable String describeCounterExcess(String name) {
+            return null;
+        }
+
+        @Override
         public void acquire(LockRequest request, long waitMs, Consumer<LockOutcome> done) {
             throw new UnsupportedOperationException();
         }

@@ -384,6 +384,10 @@ final class LockAndCounterCalls {
                 && locks.counters().size()
                         >= request.access().quota(coordination.namespace(), Quota.COUNTERS)) {
             CoordinationRouteFactory.respondOverQuota(request, coordination, Quota.COUNTERS);
+        } else if (value == null
+                && locks.counter(name) == 0
+                && locks.describeCounterExcess(name) instanceof String excess) {
+            request.respondError(503, "TOO_MANY", "New counter rejected: " + excess, "");
         } else {
             respondCounter(request, name, value);
         }
