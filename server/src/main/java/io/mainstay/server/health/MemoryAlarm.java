@@ -10,10 +10,9 @@ import java.time.Duration;
 ///
 /// The alarm is raised at the watermark and cleared [#HYSTERESIS] below it, separately for the heap
 /// and for direct memory. Only a collection reveals the live size, and the next one may come too
-/// late. So this class forces a collection
-/// when old generation usage is halfway between the watermark and full, at most once per
-/// [#MIN_GC_INTERVAL]. It also forces one before it raises the alarm for the heap, because G1's
-/// mixed collections leave garbage.
+/// late. So this class forces a collection when old generation usage is halfway between the
+/// watermark and full, at most once per [#MIN_GC_INTERVAL]. It also forces one before it raises the
+/// alarm for the heap, because G1's mixed collections leave garbage.
 ///
 /// While the heap is the cause of the alarm, it forces a collection every [#ALARM_GC_INTERVAL].
 /// With publishers blocked little is allocated, so the memory that consumers free would otherwise
