@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 final class ConsumerGroupTable {
 
     // The heap in this table and in the leader's coordinator, beyond the bytes of keys and values.
-    private static final int RECORD_BYTES = 300;
-    private static final int GROUP_BYTES = 2_200;
+    private static final int RECORD_BYTES = 550;
+    private static final int GROUP_BYTES = 2_500;
 
     /// The key of an offset has a version of at most 1, and then the group as a length and bytes.
     private static final int MAX_OFFSET_KEY_VERSION = 1;
