@@ -22,7 +22,7 @@ final class LargeMessageInterner {
                         : intern(message, () -> toArray(message)));
     }
 
-    /// Like [#copyOf], for a message that is a whole array which the caller gives up.
+    /// Like [#copyOf], for a message that is a whole array. Takes ownership of it.
     ByteBuffer adopt(ByteBuffer message) {
         return ByteBuffer.wrap(intern(message, message::array));
     }
