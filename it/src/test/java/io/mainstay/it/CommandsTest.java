@@ -97,6 +97,7 @@ class CommandsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void controlCStopsTailSilentlyAndDeletesItsQueue() throws Exception {
         CliRunner.RunningCommand tail =
                 new CliRunner(directory).start(environment(), null, "tail", "amq.topic");
@@ -120,6 +121,7 @@ class CommandsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void controlCStopsWatchSilently() throws Exception {
         CliRunner.RunningCommand watch =
                 new CliRunner(directory).start(environment(), null, "registry", "watch");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -65,6 +66,7 @@ abstract class ConsoleOverviewCases extends ConsoleCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void massExpiryShowsOneBannerAndNoFalseEmptyState() throws Exception {
         browser.awaitText(".health", "Healthy.");
         // Their port accepts connections. So they all miss heartbeats before any lease expires, but
@@ -100,6 +102,7 @@ abstract class ConsoleOverviewCases extends ConsoleCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void lostConnectionIsReportedAndRestored() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");

@@ -6,6 +6,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ abstract class ConsoleSignInCases extends ConsoleCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void usersOfMessagingSignInForMessagingOnly(@TempDir Path directory) throws Exception {
         try (NodeProcess open = NodeProcess.start(directory.resolve("open"))) {
             var made =

@@ -27,6 +27,7 @@ import java.util.Set;
 
 /// Tests that a real node probes the ports of many instances that die at once. Everything runs on
 /// loopback.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DeadInstancesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -41,7 +42,6 @@ class DeadInstancesTest {
 
     /// Without port probes, self-preservation would keep the instances for five minutes.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void instancesWithClosedPortsAreEvictedAndAStockClientSeesIt() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 Socket refusing = closedPortSocket();

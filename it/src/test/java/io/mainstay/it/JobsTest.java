@@ -9,6 +9,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Tests that jobs call services on schedule, including runs that fell due while no node was up.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class JobsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

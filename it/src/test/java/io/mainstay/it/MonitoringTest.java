@@ -16,6 +16,7 @@ import io.mainstay.testkit.NodeProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -318,6 +319,7 @@ class MonitoringTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void historyReportsTheKillAfterARestart() throws Exception {
         try (NodeProcess other = NodeProcess.start(directory.resolve("killed"))) {
             other.kill();

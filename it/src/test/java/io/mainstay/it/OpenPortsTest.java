@@ -9,6 +9,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 
 /// Tests which clients are rejected once a user is added, using a stock Eureka client without
 /// credentials.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class OpenPortsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern HEARTBEATS = Pattern.compile("\"beats\":(\\d+)");

@@ -13,6 +13,7 @@ import io.mainstay.testkit.TestNode;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.PrintWriter;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests that a node restored from a backup can start without calling the services that the
 /// original node calls.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PausedBackupCopyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

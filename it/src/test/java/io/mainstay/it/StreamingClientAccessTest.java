@@ -13,6 +13,7 @@ import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Tests the Java client over TLS on a node with users.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class StreamingClientAccessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

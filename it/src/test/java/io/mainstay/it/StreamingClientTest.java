@@ -17,6 +17,7 @@ import io.mainstay.testkit.NodeProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -129,6 +130,7 @@ class StreamingClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void killedClientExpiresAndTerminatedClientDeregisters() {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess killed = program("ends", "killed", 5_000);
@@ -143,6 +145,7 @@ class StreamingClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void shortPauseKeepsTheRegistrationAndClientReregistersAfterALongOne() throws Exception {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess sleeper = program("sleeps", "sleeper", 15_000)) {

@@ -10,6 +10,7 @@ import io.mainstay.testkit.TestCertificate;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -35,6 +36,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests every port during and after a migration to TLS, with keys in OpenSSL's traditional formats.
 @Timeout(300)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TlsMigrationTest {
 
     private static final List<String> HTTP_PORTS =

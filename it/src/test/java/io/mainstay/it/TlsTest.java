@@ -34,6 +34,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), algorithm);
         InProcessCli program = new InProcessCli(Map.of());

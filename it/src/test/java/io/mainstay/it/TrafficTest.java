@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
 /// Checks the service map, the connections and the protocol metrics with stock clients.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TrafficTest {
 
     private static final String PASSWORD = "a long password";
@@ -63,7 +64,6 @@ class TrafficTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void everyNodeReportsTheWholeClusterAndNamesAMissingNode() throws Exception {
         try (var cluster = TestCluster.embedded(directory, 3, "gateway.port=0")) {
             cluster.awaitBalanced();

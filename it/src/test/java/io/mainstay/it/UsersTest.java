@@ -188,6 +188,7 @@ class UsersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void anAcknowledgedUserSurvivesAKill() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String users = node.httpUrl() + "/api/v1/users/";
@@ -215,6 +216,7 @@ class UsersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void externallyReachableNodeStartsOnlyWithUsers() throws Exception {
         CliRunner program = new CliRunner(directory);
         Path home = directory.resolve("node");

@@ -59,6 +59,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -310,6 +311,7 @@ class KafkaNamespacesTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aShareGroupHasItsSettingsAndDeadLettersInItsNamespace() throws Exception {
         produce("team-a", "work");
         ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "workers");

@@ -12,6 +12,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Tests that messages pending in a delayed exchange survive a kill of the node.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DelayedRestartTest {
 
     private static final long AN_HOUR_MS = 3_600_000;

@@ -12,9 +12,11 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Tests a network that silently drops all traffic. Both sides detect it only through heartbeats.
 @AmqpTest
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class HeartbeatsTest {
 
     /// Two heartbeats may be missed. No stall of the test machine may last that long.

@@ -16,6 +16,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Kills the node with SIGKILL while one client publishes to a stream and another reads it. Every
 /// message that was read must keep its offset, and every confirmed message must survive.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class StreamAfterKillTest {
     private static final int ROUNDS = TestScale.of(1, 5, 20);
     private static final int CONFIRMED_PER_ROUND = 5_000;

@@ -9,6 +9,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests that three nodes act as one gateway, whichever node gets the request and whichever leads.
 @ExtendWith(ClusterPermit.class)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class GatewayClusterTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

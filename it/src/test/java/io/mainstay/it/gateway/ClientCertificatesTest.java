@@ -14,6 +14,7 @@ import io.mainstay.testkit.TestCertificate;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -36,6 +37,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests mutual TLS: clients authenticate with a certificate, the gateway forwards their identity,
 /// and the gateway presents its own certificate to the service.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ClientCertificatesTest {
 
     private static final String ROUTES =

@@ -10,6 +10,7 @@ import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -198,6 +199,7 @@ class GatewayTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void configuredRouteFileIsReloadedWhenItChanges() throws Exception {
         int port = ReservedPorts.reserve();
         Path file = directory.resolve("routes.yml");

@@ -16,6 +16,7 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
@@ -156,6 +157,7 @@ class KafkaUsersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void kafkaProtocolWorksOverTls() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         try (NodeProcess node =

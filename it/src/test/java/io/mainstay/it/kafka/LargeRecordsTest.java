@@ -50,6 +50,7 @@ import java.util.zip.CRC32C;
 
 /// Batches above 1 MiB, on nodes with a heap of 256 MiB.
 @Timeout(900)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class LargeRecordsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -151,7 +152,6 @@ class LargeRecordsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aBatchThatDecompressesToMoreThanTheHeapHoldsIsCompacted() throws Exception {
         create(node, "dense", Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1"));
         byte[] zeros = new byte[MIB];
@@ -203,7 +203,6 @@ class LargeRecordsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aRestoredBackupHasTheLargeRecords() throws Exception {
         create(node, "saved", Map.of("max.message.bytes", UNLIMITED));
         RecordDigest sent;
@@ -225,7 +224,6 @@ class LargeRecordsTest {
 
     /// Together they are larger than the node's heap. With `retries=0` a rejection would show.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void concurrentProducersAndConsumersGetBackpressure() throws Exception {
         create(node, "crowded", Map.of("max.message.bytes", UNLIMITED));
         Callable<RecordDigest> produce =
@@ -244,7 +242,6 @@ class LargeRecordsTest {
 
     /// The node that was down catches up from a snapshot, and then has to serve the records.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void everyReplicaServesLargeRecordsAfterFailovers() throws Exception {
         try (ThreeNodeCluster cluster =
                 new ThreeNodeCluster(directory.resolve("cluster"), "journal.segment-bytes=16MiB")) {

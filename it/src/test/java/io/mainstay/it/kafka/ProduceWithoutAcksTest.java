@@ -48,6 +48,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// Requests that a client sent before it closed its connection are not lost.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ProduceWithoutAcksTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -127,7 +128,6 @@ class ProduceWithoutAcksTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void batchesThatGrowWhenTheyAreRecompressedFitTheHeap() throws Exception {
         int partitions = 340;
         admin.createTopics(

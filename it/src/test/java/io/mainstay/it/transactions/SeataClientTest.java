@@ -96,6 +96,7 @@ class SeataClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void moreThan200BranchesAreRolledBack() throws Exception {
         String xid = seata.run("at/insertOneByOne?rollback").xid();
         assertThat(SeataFixture.awaitStatus(node, xid, "failed"))

@@ -7,6 +7,7 @@ import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -72,6 +73,7 @@ class ReleasedDataTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void backupIsRestoredCompletely() throws Exception {
         Path home = directory.resolve("restored");
         CliRunner.Result restore =

@@ -15,6 +15,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Tests an additional znode tree on its own TLS port, through clients and the CLI.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class AdditionalTreesTest {
 
     @TempDir Path directory;

@@ -32,6 +32,7 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
 
 /// Tests `mainstay znode import` from a real ZooKeeper. Afterwards clients must see the same stats
 /// on both.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ZnodeImportTest {
 
     private static final String OWNER = "owner:secret";

@@ -47,6 +47,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Requests, responses and trees that are much larger than usual.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ZooKeeperLimitsTest {
 
     @TempDir static Path home;
@@ -198,7 +199,6 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aRecursiveDeletionThatWouldFillTheHeapIsRejected() throws Exception {
         String parent = "/many/" + "p".repeat(500_000);
         String url = node.httpUrl() + "/api/v1/coordination/znodes?all=true&path=/many";
@@ -217,7 +217,6 @@ class ZooKeeperLimitsTest {
 
     /// At 1,000 containers per interval this would take two minutes.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void oneSweepDeletesAllEmptyContainers() throws Exception {
         try (ZooKeeper client = connect(node.zooKeeperPort())) {
             client.multi(List.of(create("/locks", CreateMode.PERSISTENT)));

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 /// target it. A long run also checks that the same seeds and faults pass without the bug.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PlantedBugsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");

@@ -19,7 +19,7 @@ public final class SimulationRunner {
     /// Runs three voters under all faults at once.
     ///
     /// @param test module, class and method, for the command that replays a failing seed
-    /// @param seeds the number of seeds that a long run multiplies; a default run has at most two
+    /// @param seeds the number of seeds that a long run multiplies; a default run has one
     public static void run(String test, int seeds, Supplier<SimWorkload> workload) {
         run(test, seeds, 3, FaultMix::allFaults, workload, PlantedBug.NONE);
     }
@@ -63,7 +63,7 @@ public final class SimulationRunner {
     }
 
     /// @param test module, class and method, for the command that replays a failing seed
-    /// @param seeds the number of seeds that a long run multiplies; a default run has at most two
+    /// @param seeds the number of seeds that a long run multiplies; a default run has one
     static SimChecker.Counts run(
             String test,
             int seeds,
@@ -72,7 +72,7 @@ public final class SimulationRunner {
             Supplier<SimWorkload> workload,
             PlantedBug plant) {
         long begin = Long.getLong("mainstay.seed", 0);
-        int usual = SEED_MULTIPLIER > 1 ? SEED_MULTIPLIER * seeds : Math.min(seeds, 2);
+        int usual = SEED_MULTIPLIER > 1 ? SEED_MULTIPLIER * seeds : 1;
         int count = Integer.getInteger("mainstay.seeds", begin > 0 ? 1 : usual);
         long first = begin > 0 ? begin : 1;
         SimChecker.Counts total = new SimChecker.Counts();

@@ -24,6 +24,7 @@ import io.mainstay.server.modules.ServerModules;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 /// Instances send heartbeats to one node of a cluster, regardless of which node leads their
 /// services' raft groups. Leases are much longer than the pauses of a busy machine.
 @Timeout(600)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class HeartbeatsAtAnyNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

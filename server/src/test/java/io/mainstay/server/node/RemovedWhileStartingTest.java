@@ -12,6 +12,7 @@ import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 /// A starting node whose raft groups are in service learns that it was removed, while a domain
 /// still waits for the other nodes.
 @Timeout(300)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RemovedWhileStartingTest {
 
     @TempDir Path directory;

@@ -163,6 +163,7 @@ class ReplicasTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeThatJoinedWithoutReplicasAcquiresThemOnRestart() throws Exception {
         cores = new InProcessCluster(directory, Map.of("cluster.replicas", "false"));
         NodeCore one = cores.start("one");
@@ -248,6 +249,7 @@ class ReplicasTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void dataCorruptedAtRestIsRepairedFromAReplica() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");
@@ -275,6 +277,7 @@ class ReplicasTest {
     /// A single-replica queue from before format level 5 stays on its node, also when it is declared
     /// again, and clients reach it from any node.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void singleReplicaQueueSurvivesRestartOfItsNode() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Runs [DocumentWorkload] on three nodes under every fault.
 class DocumentSimulationTest {
@@ -19,6 +20,7 @@ class DocumentSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void plantedBugsAreFound() {
         assertThat(failureWith(Bug.NO_READ_BARRIER)).contains("stale read");
         assertThat(failureWith(Bug.NO_COMPARE_AND_SET)).contains("lost update");

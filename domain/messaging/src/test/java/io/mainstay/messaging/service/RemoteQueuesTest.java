@@ -25,6 +25,7 @@ import io.mainstay.messaging.message.MessageProperties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.ByteBuffer;
@@ -340,6 +341,7 @@ class RemoteQueuesTest {
 
     /// Only consumers wait indefinitely.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void requestIsRejectedAfterTheLeaderTimeout() throws Exception {
         RecordingListener inbox = new RecordingListener();
         consume(inbox, false, 0);

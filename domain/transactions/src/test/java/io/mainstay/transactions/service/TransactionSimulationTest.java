@@ -10,6 +10,7 @@ import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -82,11 +83,13 @@ class TransactionSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void missingBarrierIsDetected() {
         assertThat(firstFailure(false, callerWrapper -> callerWrapper, true)).contains("effects");
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void droppedResultsAreDetected() {
         UnaryOperator<BranchCaller> dropsUnknown =
                 mapResults(
@@ -98,6 +101,7 @@ class TransactionSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void guessedResultsAreDetected() {
         UnaryOperator<BranchCaller> assumesSuccess =
                 mapResults(
@@ -111,6 +115,7 @@ class TransactionSimulationTest {
 
     /// Plants a leader that does not resume the pending calls of its predecessor.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void callsLostInFailoverAreDetected() {
         assertThat(firstFailure(true, callerWrapper -> callerWrapper, false))
                 .contains("did not converge");

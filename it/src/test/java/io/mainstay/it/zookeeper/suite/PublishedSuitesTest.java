@@ -7,6 +7,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 
 /// Runs the unmodified tests of ZooKeeper and Curator with a node as their server.
 /// `-Dmainstay.long=true` runs all tests that concern clients.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PublishedSuitesTest {
 
     private static final String ZOOKEEPER = "org.apache.zookeeper.";

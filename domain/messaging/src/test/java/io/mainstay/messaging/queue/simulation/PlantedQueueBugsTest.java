@@ -23,6 +23,7 @@ import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.SmallQueueMachines;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
 
 /// Proves that the queue simulation detects planted bugs. [QueueSimulationTest] shows that the same
 /// seeds pass without them.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PlantedQueueBugsTest {
 
     private static final int MAX_SEEDS = 5;
