@@ -3,10 +3,24 @@ package io.mainstay.keyspace.view;
 import io.mainstay.keyspace.view.collection.Weighted;
 
 /// An element of a list, or a chunk of a long string.
-public record Blob(byte[] bytes) implements Weighted {
+public final class Blob implements Weighted {
+    private final Object packed;
+
+    public Blob(byte[] bytes) {
+        packed = PackedBytes.pack(bytes);
+    }
+
+    /// Copies a large element.
+    public byte[] bytes() {
+        return PackedBytes.unpack(packed);
+    }
+
+    public int length() {
+        return PackedBytes.length(packed);
+    }
 
     @Override
     public long usedBytes() {
-        return 44L + bytes.length;
+        return 44L + length();
     }
 }

@@ -11,20 +11,20 @@ public record HashValue(MemberMap<Field> fields) implements Value {
     /// A field's name and value.
     public static final class Field extends Keyed {
 
-        private final byte[] value;
+        private final Object packedValue;
 
         public Field(byte[] name, int hash, byte[] value) {
             super(name, hash);
-            this.value = value;
+            this.packedValue = PackedBytes.pack(value);
         }
 
         public byte[] value() {
-            return value;
+            return PackedBytes.unpack(packedValue);
         }
 
         @Override
         public long usedBytes() {
-            return 80L + key().length + value.length;
+            return 80L + key().length + PackedBytes.length(packedValue);
         }
     }
 

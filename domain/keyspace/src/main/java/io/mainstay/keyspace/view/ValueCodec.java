@@ -132,7 +132,7 @@ final class ValueCodec {
             StreamValue stream, FieldWriter out, Consumer<FieldWriter> drain) {
         out.number(stream.size());
         for (StreamEntry entry : stream.entries()) {
-            writeId(entry.id(), out).number(entry.fields().length);
+            writeId(entry.id(), out).number(entry.fieldCount());
             for (byte[] field : entry.fields()) {
                 drain.accept(out.bytes(field));
             }

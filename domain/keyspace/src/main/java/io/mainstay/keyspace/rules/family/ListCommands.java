@@ -215,8 +215,8 @@ final class ListCommands {
         Iterator<Blob> elements = list.iterator(isReversed);
         for (int i = 0; i < list.size() && found.size() < count; i++) {
             Blob element = elements.next();
-            budget.chargeScan(element.bytes().length == value.length ? element.usedBytes() : 32);
-            if (Arrays.equals(element.bytes(), value)) {
+            budget.chargeScan(element.length() == value.length ? element.usedBytes() : 32);
+            if (element.length() == value.length && Arrays.equals(element.bytes(), value)) {
                 budget.chargeReads(1);
                 found.add(isReversed ? list.size() - 1 - i : i);
             }

@@ -44,7 +44,7 @@ final class StreamCommands {
     }
 
     static Reply reply(Execution execution, StreamEntry entry) {
-        execution.budget().chargeReads(2L + entry.fields().length);
+        execution.budget().chargeReads(2L + entry.fieldCount());
         return Reply.array(
                 StreamIds.reply(entry.id()),
                 Replies.array(Arrays.asList(entry.fields()), Reply::bulk));

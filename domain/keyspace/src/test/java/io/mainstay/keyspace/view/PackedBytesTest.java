@@ -1,0 +1,32 @@
+package io.mainstay.keyspace.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Random;
+
+class PackedBytesTest {
+    @ParameterizedTest
+    @ValueSource(
+            ints = {
+                0,
+                PackedBytes.MAX_FLAT_BYTES,
+                PackedBytes.MAX_FLAT_BYTES + 1,
+                20 * PackedBytes.CHUNK_BYTES
+            })
+    void elementsKeepTheirContentAndSize(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        Blob blob = new Blob(bytes);
+        var field = new HashValue.Field(new byte[1], 0, bytes);
+        byte[][] fields = {new byte[1], bytes};
+
+        assertThat(blob.bytes()).isEqualTo(bytes);
+        assertThat(blob.usedBytes()).isEqualTo(44L + length);
+        assertThat(field.value()).isEqualTo(bytes);
+        assertThat(field.usedBytes()).isEqualTo(81L + length);
+        assertThat(StreamEntry.of(new StreamId(1, 1), fields).fields()).isDeepEqualTo(fields);
+    }
+}
