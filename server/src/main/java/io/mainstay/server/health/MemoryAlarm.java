@@ -45,26 +45,28 @@ public final class MemoryAlarm {
         this.clock = clock;
         this.lastGcNanos = clock.nanoTime();
         this.last = probe.read();
-        update(last);
+        update(last, true);
     }
 
     /// @return whether memory is low now
     boolean check() {
         MemoryProbe.Reading now = probe.read();
         boolean isSuspect = now.usedReaches((1 + watermark) / 2) || now.heapReaches(watermark);
-        if (!isHeapLow && isSuspect && hasElapsed(MIN_GC_INTERVAL)) {
-            now = collect();
-        }
-        update(now);
+        boolean confirms = !isHeapLow && isSuspect && hasElapsed(MIN_GC_INTERVAL);
+        update(confirms ? collect() : now, confirms);
         if (isHeapLow && hasElapsed(ALARM_GC_INTERVAL)) {
             collect();
         }
         return low;
     }
 
-    private void update(MemoryProbe.Reading now) {
+    /// @param isConfirmed whether the reading may raise the alarm for the heap
+    private void update(MemoryProbe.Reading now, boolean isConfirmed) {
         last = now;
-        isHeapLow = now.heapReaches(isHeapLow ? watermark - HYSTERESIS : watermark);
+        isHeapLow =
+                isHeapLow
+                        ? now.heapReaches(watermark - HYSTERESIS)
+                        : isConfirmed && now.heapReaches(watermark);
         isDirectLow = now.directReaches(isDirectLow ? watermark - HYSTERESIS : watermark);
         low = isHeapLow || isDirectLow;
     }
