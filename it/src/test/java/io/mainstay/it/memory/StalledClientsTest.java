@@ -14,6 +14,7 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -81,6 +82,19 @@ class StalledClientsTest {
                     .map(Object::toString)
                     .contains("queue-deliveries/amqp", "amqp-transactions");
             assertThat(FullStores.pools(node).toString()).doesNotContain("usedBytes=-");
+            assertThat(TestHttp.get(node.httpUrl() + "/metrics").body().lines())
+                    .filteredOn(line -> line.startsWith("mainstay_memory_namespace_buffers_bytes{"))
+                    .filteredOn(
+                            line ->
+                                    line.contains("namespace=\"default\"")
+                                            && line.contains("protocol=\"amqp\""))
+                    .singleElement()
+                    .satisfies(
+                            line ->
+                                    assertThat(
+                                                    Double.parseDouble(
+                                                            line.substring(line.lastIndexOf(' '))))
+                                            .isGreaterThan(16 << 20));
             ConnectionFactory factory = new ConnectionFactory();
             factory.setHost(node.address());
             factory.setPort(node.amqpPort());

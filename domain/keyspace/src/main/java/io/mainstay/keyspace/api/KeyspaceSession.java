@@ -59,6 +59,9 @@ public interface KeyspaceSession {
     /// Rejects writes, also in scripts and transactions.
     void setReadOnly(boolean isReadOnly);
 
+    /// Returns the size of the commands after `MULTI`. Any thread, where it may be stale.
+    long transactionBytes();
+
     void setResp3(boolean isResp3);
 
     /// Returns the database of the commands that have started.

@@ -207,6 +207,11 @@ final class ClientSession implements KeyspaceSession {
         return true;
     }
 
+    @Override
+    public long transactionBytes() {
+        return transaction.bytes;
+    }
+
     private PendingTransaction takeTransaction() {
         PendingTransaction taken = transaction;
         transaction = new PendingTransaction();

@@ -381,4 +381,11 @@ public final class BrokerClient {
         largeDeliveries.close();
         core.close(done);
     }
+
+    /// Returns the memory that this client holds in pools. Any thread, where it may be stale.
+    public long heldBytes() {
+        return core.heldBytes()
+                + largeDeliveries.heldBytes()
+                + (transactions instanceof ClientTransaction.Budget open ? open.countedBytes() : 0);
+    }
 }

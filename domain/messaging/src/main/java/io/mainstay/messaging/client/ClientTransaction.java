@@ -36,6 +36,10 @@ public final class ClientTransaction {
         Budget(ClientQuotas quotas, MessagingProtocol protocol) {
             memory = quotas.newTransactionAccount(protocol);
         }
+
+        long countedBytes() {
+            return memory.countedBytes();
+        }
     }
 
     private record Settled(

@@ -18,6 +18,10 @@ public final class LargeBufferAccount {
         this.contents = contents;
     }
 
+    public long countedBytes() {
+        return countedBytes;
+    }
+
     public boolean isCounted() {
         return countedBytes > 0;
     }

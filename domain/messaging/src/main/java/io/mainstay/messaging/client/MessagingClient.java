@@ -154,6 +154,12 @@ public final class MessagingClient<E extends Exception> {
         }
     }
 
+    /// Returns the memory of the consumers and pending publishes. Any thread, where it may be stale.
+    public long heldBytes() {
+        return (long) Math.max(0, consumers - UNCOUNTED_CONSUMERS) * CONSUMER_BYTES
+                + (session instanceof QueueSession open ? open.pendingBytes() : 0);
+    }
+
     private MemoryPool consumerMemory() {
         return services.quotas().pool(PoolKind.QUEUE_CONSUMERS);
     }

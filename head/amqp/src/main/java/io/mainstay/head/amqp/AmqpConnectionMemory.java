@@ -116,4 +116,8 @@ final class AmqpConnectionMemory {
         deliveries.close();
         transactions.shrinkTo(0);
     }
+
+    long heldBytes() {
+        return deliveries.heldBytes() + transactions.countedBytes();
+    }
 }

@@ -102,6 +102,7 @@ final class AmqpOpenConnection {
                 new PublisherBlocker(
                         shared.services().alarm(), out(), peer.supports("connection.blocked"));
         shared.messaging().clients().onOpened(view);
+        traffic().countMemory(() -> client.heldBytes() + memory.heldBytes());
         traffic()
                 .identify(
                         new ClientIdentity(

@@ -69,6 +69,10 @@ public final class UnreadOutputAccount {
         }
     }
 
+    public long countedBytes() {
+        return countedBytes;
+    }
+
     private void setTimer() {
         if (countedBytes > 0 && !isTimerSet) {
             isTimerSet = true;

@@ -218,6 +218,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                         context.channel().remoteAddress(),
                         () -> TcpServer.tlsSession(context.channel()),
                         TcpServer.trafficOf(context.channel()));
+        caller.traffic().countMemory(() -> inFlightBytes + parsedMemory.heldBytes());
         context.fireChannelActive();
     }
 

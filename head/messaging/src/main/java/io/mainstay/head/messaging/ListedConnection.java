@@ -76,6 +76,8 @@ final class ListedConnection implements ClientConnection, ClientTransport {
     void register() {
         client.messaging().clients().onOpened(this);
         socket.traffic()
+                .countMemory(() -> client.heldBytes() + socket.activity.input.countedBytes());
+        socket.traffic()
                 .identify(
                         new ClientIdentity(
                                 user.name(), "", client.vhostName(), info().clientName(), id()));

@@ -134,4 +134,8 @@ final class ClientBuffers {
         encoder.flush();
         account();
     }
+
+    long countedBytes() {
+        return countedBytes;
+    }
 }

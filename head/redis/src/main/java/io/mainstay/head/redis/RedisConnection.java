@@ -103,6 +103,13 @@ final class RedisConnection extends ChannelInboundHandlerAdapter
         channel = (SocketChannel) pipeline.channel();
         channel.config().setAllowHalfClosure(true).setKeepAlive(true);
         buffers = new ClientBuffers(channel, head.budget(), head.stats());
+        TcpServer.trafficOf(channel)
+                .countMemory(
+                        () ->
+                                buffers.countedBytes()
+                                        + (session instanceof KeyspaceSession open
+                                                ? open.transactionBytes()
+                                                : 0));
         login = new RedisLogin(head.authenticator(), channel);
         dispatcher = new CommandDispatcher(this);
         pipeline.addLast(this);

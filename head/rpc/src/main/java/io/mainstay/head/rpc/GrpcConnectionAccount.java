@@ -28,6 +28,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
     GrpcConnectionAccount(GrpcBudget budget, ChannelHandlerContext socket, ClientTraffic traffic) {
         this.traffic = traffic;
         this.budget = budget;
+        traffic.countMemory(this::chargedBytes);
         this.socket = socket;
         this.pool = budget.anonymous();
     }

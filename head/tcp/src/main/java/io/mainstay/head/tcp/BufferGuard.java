@@ -228,4 +228,9 @@ final class BufferGuard extends ReadGate {
     public void handlerRemoved(ChannelHandlerContext context) {
         stop();
     }
+
+    /// Returns 0 if the protocol charges its own pool.
+    long chargedBytes() {
+        return chargesPool ? countedBytes : 0;
+    }
 }

@@ -275,7 +275,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.pipeline().addLast(new IdleTimeoutHandler(limits.idleTimeout().toMillis()));
         }
         if (!connection.isStreaming()) {
-            channel.pipeline().addLast(new BufferGuard(name, connection, memory));
+            BufferGuard guard = new BufferGuard(name, connection, memory);
+            trafficOf(channel).countMemory(guard::chargedBytes);
+            channel.pipeline().addLast(guard);
         }
         connection.addHandlers(channel.pipeline());
     }

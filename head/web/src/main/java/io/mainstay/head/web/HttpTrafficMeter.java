@@ -30,7 +30,8 @@ public final class HttpTrafficMeter extends ChannelDuplexHandler {
     }
 
     /// @param context that of Vert.x's handler
-    static void install(ChannelHandlerContext context, ProtocolTraffic protocol, boolean isTls) {
+    static ClientTraffic install(
+            ChannelHandlerContext context, ProtocolTraffic protocol, boolean isTls) {
         Channel channel = context.channel();
         ClientTraffic traffic =
                 protocol.open(
@@ -40,6 +41,7 @@ public final class HttpTrafficMeter extends ChannelDuplexHandler {
         channel.attr(TRAFFIC).set(traffic);
         channel.closeFuture().addListener(_ -> traffic.onClosed());
         context.pipeline().addBefore(context.name(), "traffic", new HttpTrafficMeter(traffic));
+        return traffic;
     }
 
     /// Returns the counters of a request's connection.

@@ -101,4 +101,8 @@ final class UnreadResponseGuard extends ChannelDuplexHandler implements UnreadOu
     public String client() {
         return String.valueOf(pipeline.channel().remoteAddress());
     }
+
+    long countedBytes() {
+        return account.countedBytes();
+    }
 }

@@ -9,6 +9,7 @@ import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
+import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
 import io.netty.channel.Channel;
@@ -319,7 +320,7 @@ public final class WebServer implements AutoCloseable {
                     .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                     .maxMessagesPerRead(1);
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
-            HttpTrafficMeter.install(context, traffic, tls != null);
+            ClientTraffic client = HttpTrafficMeter.install(context, traffic, tls != null);
             RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
             new IncompleteHeaderGuard(traffic.pool(PoolKind.HTTP_HEADERS)).install(pipeline);
             if (tls != null) {
@@ -328,8 +329,9 @@ public final class WebServer implements AutoCloseable {
                 pipeline.addFirst(
                         config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
-            pipeline.addFirst(
-                    new UnreadResponseGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT)));
+            var unread = new UnreadResponseGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT));
+            client.countMemory(unread::countedBytes);
+            pipeline.addFirst(unread);
         }
 
         private ChannelHandler optionalTlsHandler(SslContext keys) {

@@ -1,12 +1,14 @@
 package io.mainstay.head.base.traffic;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.memory.MemoryPool;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.function.LongSupplier;
 
 /// Counts the traffic of one connection. Thread-safe; nothing blocks.
 ///
@@ -32,6 +34,7 @@ public final class ClientTraffic {
 
     private volatile @Nullable MemoryPool chargedPool;
     private volatile int chargedBytes;
+    private volatile LongSupplier bufferBytes = () -> 0;
     private volatile ProtocolTraffic protocol;
     private volatile ClientIdentity identity = ClientIdentity.UNKNOWN;
 
@@ -134,6 +137,33 @@ public final class ClientTraffic {
 
     public String namespace() {
         return identity.namespace();
+    }
+
+    /// Attributes memory that the connection holds in a pool to its namespace. Call it on the
+    /// connection's event loop.
+    ///
+    /// @param source is read on other threads, and may be slightly stale there
+    public void countMemory(LongSupplier source) {
+        if (this != UNTRACKED) {
+            LongSupplier others = bufferBytes;
+            bufferBytes = () -> others.getAsLong() + source.getAsLong();
+        }
+    }
+
+    String protocolName() {
+        return protocol.name();
+    }
+
+    long memoryBytes() {
+        return chargedBytes + bufferBytes.getAsLong();
+    }
+
+    /// Returns an empty string if the client has not logged in.
+    String payingNamespace() {
+        ClientIdentity client = identity;
+        return client.vhost().isEmpty()
+                ? client.namespace()
+                : NamespaceName.ofVhost(client.vhost());
     }
 
     /// Removes the connection from the list. Later requests still count for the protocol.

@@ -23,6 +23,9 @@ public final class ProtocolTraffic {
     /// A protocol may always have this many connections.
     private static final int RESERVED_CONNECTIONS = 64;
 
+    /// Its connections may also always take this fraction of the heap.
+    private static final int RESERVED_HEAP_DIVISOR = 512;
+
     final TrafficMonitor monitor;
     final RateCounter requests = new RateCounter();
     final RateCounter errors = new RateCounter();
@@ -57,7 +60,10 @@ public final class ProtocolTraffic {
     }
 
     public boolean hasMemoryForConnection() {
-        return connections.get() < RESERVED_CONNECTIONS || !pool(PoolKind.CONNECTIONS).isFull();
+        MemoryPool part = pool(PoolKind.CONNECTIONS);
+        return connections.get() < RESERVED_CONNECTIONS
+                || part.usedBytes() < memory().heapBytes() / RESERVED_HEAP_DIVISOR
+                || !part.isFull();
     }
 
     /// Lists a new connection until [ClientTraffic#onClosed].

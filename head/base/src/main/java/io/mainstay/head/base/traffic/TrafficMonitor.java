@@ -1,6 +1,7 @@
 package io.mainstay.head.base.traffic;
 
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.common.memory.MemoryTree;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +58,31 @@ public final class TrafficMonitor {
                 protocol -> protocol.registerMetrics(meters),
                 HeapLimit.TRAFFIC_FLOWS.intValue(),
                 memory);
+        meters.gauges(
+                Metric.of(
+                                "mainstay.memory.namespace.buffers",
+                                "Memory of a namespace's connections and their buffers, by protocol.")
+                        .withUnit("bytes"),
+                series -> memoryByNamespace().forEach(series::accept));
+    }
+
+    /// Returns the bytes by label set. It omits connections that have not logged in.
+    Map<Map<String, String>, Long> memoryByNamespace() {
+        Map<Map<String, String>, Long> bytes = new HashMap<>();
+        for (ClientTraffic connection : connections.values()) {
+            String namespace = connection.payingNamespace();
+            if (!namespace.isEmpty()) {
+                bytes.merge(
+                        Map.of(
+                                MetricRegistry.NAMESPACE_LABEL,
+                                namespace,
+                                "protocol",
+                                connection.protocolName()),
+                        connection.memoryBytes(),
+                        Long::sum);
+            }
+        }
+        return bytes;
     }
 
     TrafficMonitor(

@@ -76,6 +76,7 @@ public final class RemotingConnection {
         reads = new ConnectionReads(channel);
         client = new ClientRequests(this, channel);
         budget = new RequestBudget(services.memory(), () -> reads.execute(this::readFrames));
+        traffic.countMemory(budget::heldBytes);
     }
 
     /// Returns the address inside the ids of messages. Any thread.

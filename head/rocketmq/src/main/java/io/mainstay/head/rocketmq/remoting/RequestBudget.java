@@ -53,4 +53,8 @@ final class RequestBudget {
     void releasePoll(long bytes) {
         polls.release(bytes);
     }
+
+    long heldBytes() {
+        return requests.heldBytes() + polls.heldBytes();
+    }
 }
