@@ -10,6 +10,8 @@ const TITLES: Record<string, string> = {
   locks: "Locks, counters and Bloom filters",
   queues: "Queues, exchanges and bindings",
   topics: "Topics and partitions",
+  producers: "Kafka producers",
+  access: "Users, ACLs and quotas",
   routes: "Gateway routes",
   mqtt: "MQTT sessions and retained messages",
   transactions: "Open transactions",

@@ -61,6 +61,7 @@ public final class MemoryTree {
     /// Adapts the pools to the stored state, shrinks caches and wakes waiters. Call it periodically,
     /// without a lock.
     public void maintain() {
+        stores.forEach(StoreMemory::maintain);
         pools.maintain(stateUsedBytes());
     }
 

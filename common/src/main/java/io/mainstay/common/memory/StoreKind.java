@@ -11,6 +11,8 @@ public enum StoreKind {
     LOCKS("locks", "locks, counters and Bloom filters", 1, ""),
     QUEUES("queues", "queues, exchanges and bindings", 1, ""),
     TOPICS("topics", "topics, partitions and consumer groups", 1, ""),
+    PRODUCERS("producers", "Kafka producers and transactional ids", 1, ""),
+    ACCESS("access", "users, Kafka ACLs and quotas", 1, ""),
     ROUTES("routes", "gateway routes", 1, ""),
     MQTT("mqtt", "MQTT sessions and retained messages", 1, ""),
     TRANSACTIONS("transactions", "open global transactions", 16, ""),

@@ -2,10 +2,12 @@ package io.mainstay.common.memory;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
@@ -26,6 +28,7 @@ public final class StoreMemory {
     private volatile Consumer<ObjLongConsumer<String>> namespaceBytes = _ -> {};
     private volatile long configuredBytes;
     private volatile long reachableBytes;
+    private volatile boolean wasFull;
 
     StoreMemory(MemoryTree tree, StoreKind kind) {
         this.tree = tree;
@@ -42,7 +45,7 @@ public final class StoreMemory {
         usedBytes = source;
     }
 
-    /// Adds a second source, after [#measureWith].
+    /// Adds a source to the earlier ones.
     public void alsoMeasureWith(LongSupplier source) {
         LongSupplier first = usedBytes;
         usedBytes = () -> first.getAsLong() + source.getAsLong();
@@ -52,6 +55,27 @@ public final class StoreMemory {
     /// any thread that may block, and may scan the store.
     public void measureNamespacesWith(Consumer<ObjLongConsumer<String>> source) {
         namespaceBytes = source;
+    }
+
+    /// Adds a source to those of [#measureNamespacesWith].
+    public void alsoMeasureNamespacesWith(Consumer<ObjLongConsumer<String>> source) {
+        namespaceBytes = namespaceBytes.andThen(source);
+    }
+
+    /// Adds the counters of state machines to the sources of the total and of the namespaces.
+    ///
+    /// @param machines a live view
+    public <M> void alsoMeasure(Collection<M> machines, Function<M, NamespaceBytes> counter) {
+        alsoMeasureWith(
+                () -> {
+                    long bytes = 0;
+                    for (M machine : machines) {
+                        bytes += counter.apply(machine).total();
+                    }
+                    return bytes;
+                });
+        alsoMeasureNamespacesWith(
+                sink -> machines.forEach(machine -> counter.apply(machine).forEach(sink)));
     }
 
     /// Returns the estimated heap of each namespace on this node. It may take as long as a scan of the store.
@@ -85,6 +109,15 @@ public final class StoreMemory {
     /// Returns the size that the store may have now. It does not depend on the store's own size.
     public long limitBytes() {
         return Math.min(maxBytes(), shareBytes());
+    }
+
+    /// Whether the store was at its limit in the last [MemoryTree#maintain]. Cheap enough for every message.
+    public boolean wasFull() {
+        return wasFull;
+    }
+
+    void maintain() {
+        wasFull = usedBytes() >= limitBytes();
     }
 
     /// Whether the limit comes from the memory for stored state, and not from the store's own max.
@@ -121,6 +154,12 @@ public final class StoreMemory {
                 return null;
             }
         }
+    }
+
+    /// Like [#reserve], but reserves nothing. For small writes, whose overshoot does not matter.
+    public @Nullable String excessWith(long growthBytes) {
+        long bytes = usedBytes() + reservedBytes() + growthBytes;
+        return growthBytes > 0 && bytes > limitBytes() ? describeExcess(bytes) : null;
     }
 
     public void release(long growthBytes) {

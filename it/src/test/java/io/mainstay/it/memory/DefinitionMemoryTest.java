@@ -10,6 +10,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -155,6 +158,42 @@ class DefinitionMemoryTest {
             }
             assertEstimated(node, "groups", COUNT, i -> commit(admin, "group" + i, "wide0", 1));
             assertEstimated(node, "offsets", 40, i -> commit(admin, "group" + i, "wide0", 1_000));
+        }
+    }
+
+    private static void importRoutes(NodeProcess node, Path file, String prefix, String clauses)
+            throws Exception {
+        StringBuilder routes = new StringBuilder("spring.cloud.gateway.routes:\n");
+        for (int i = 0; i < COUNT; i++) {
+            routes.append(
+                    "  - {id: %1$s%2$d, uri: 'lb://%1$s%2$d', %3$s}\n"
+                            .formatted(prefix, i, clauses.replace("N", "" + i)));
+        }
+        Files.writeString(file, routes);
+        CliRunner.Result result =
+                new InProcessCli(Map.of())
+                        .run("route", "import", file.toString(), "--server", node.httpUrl());
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+    }
+
+    @Test
+    void estimatesOfRoutesAreAtMostTenPercentTooLow() throws Exception {
+        List<String> flags = List.of("-Xmx768m", "-XX:MarkSweepDeadRatio=0");
+        Path file = home.resolve("routes.yml");
+        try (NodeProcess node = NodeProcess.start(JavaProcess.sameJava(), flags, home)) {
+            assertEstimated(
+                    node,
+                    "routes",
+                    1,
+                    _ -> importRoutes(node, file, "r", "predicates: [Path=/sN/**]"));
+            String clauses =
+                    "predicates: [Path=/N/%s/**, 'Header=X-Team,t[0-9]+N', 'Host=**.hN.example'], filters: ['RewritePath=/N/(?<rest>.*),/$\\{rest}', Retry=3, 'AddRequestHeader=X-Id,N']"
+                            .formatted("x".repeat(100));
+            assertEstimated(
+                    node,
+                    "routes with patterns and long names",
+                    1,
+                    _ -> importRoutes(node, file, "r".repeat(50), clauses));
         }
     }
 

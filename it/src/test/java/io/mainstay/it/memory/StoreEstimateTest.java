@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /// Compares each store's estimate with the live heap, in a JVM that does nothing else.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class StoreEstimateTest {
 
     private static final String PREFIX = "sample;";

@@ -130,6 +130,15 @@ final class StoreSamples {
         all.put("keys, with a TTL", () -> keys(MANY, i -> words("SETEX", "k" + i, "1000", "v")));
         all.put("keys, large", () -> keys(FEW, i -> words("SET", "k" + i, text(i, LARGE_BYTES))));
         all.put("keys, huge", () -> keys(20, i -> words("SET", "k" + i, text(i, HUGE_BYTES))));
+        all.put(
+                "keys, huge hash values",
+                () -> keys(20, i -> words("HSET", "k", "f" + i, text(i, HUGE_BYTES))));
+        all.put(
+                "keys, huge list elements",
+                () -> keys(20, i -> words("RPUSH", "k", text(i, HUGE_BYTES))));
+        all.put(
+                "keys, huge stream entries",
+                () -> keys(20, i -> words("XADD", "k", "*", "f", text(i, HUGE_BYTES))));
         all.put("keys, long names", () -> keys(5_000, i -> words("SET", text(i, 1_000), "v")));
         for (int keys : new int[] {1, MANY}) {
             String shape = keys == 1 ? "keys, one large " : "keys, each a small ";
@@ -171,6 +180,8 @@ final class StoreSamples {
                                                 new CoordinationCommand.AddToFilter(
                                                         "f" + i, 10_000, new long[] {i})));
         all.putAll(MqttSamples.all());
+        all.putAll(TopicSamples.all());
+        all.putAll(AccessSamples.all());
         all.putAll(TransactionSamples.all());
         return all;
     }
@@ -341,5 +352,15 @@ final class StoreSamples {
             }
         }
         return () -> machine.heapBytes() + views.removedBytes();
+    }
+
+    /// Applies commands, but publishes only after the last.
+    static <C, M extends StateMachine<C, ?>> M fill(
+            M machine, int level, int count, IntFunction<ByteBuffer> commands) {
+        for (int i = 0; i < count; i++) {
+            machine.apply(i, 1, machine.decode(level, commands.apply(i), (long) i << 20));
+        }
+        machine.publish(count);
+        return machine;
     }
 }

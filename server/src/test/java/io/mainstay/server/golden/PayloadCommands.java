@@ -69,6 +69,8 @@ final class PayloadCommands {
             case PartitionCommand.Decide c -> HeldCommandCodec.decide(c);
             case PartitionCommand.Open c -> PartitionCommandCodec.open(c.partition());
             case PartitionCommand.Delete c -> PartitionCommandCodec.delete(c.partition());
+            case PartitionCommand.ExpireProducers c ->
+                    PartitionCommandCodec.expireProducers(c.idleMs());
             case PartitionCommand.Truncate c ->
                     PartitionCommandCodec.truncate(c.partition(), c.from());
             case PartitionCommand.Rewrite c ->

@@ -7,6 +7,7 @@ import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -50,6 +51,7 @@ public final class AccessDomain implements Domain {
                         LoginTokens.class,
                         new LoginTokenSigner(groups.meta(), machine, signingKey));
         AccessService access = AccessService.open(context.platform(), groups.meta(), machine);
+        context.platform().memory().store(StoreKind.ACCESS).alsoMeasureWith(machine::heapBytes);
         context.services().register(AccessControl.class, access);
         context.services().register(AccessKeys.class, new AccessKeyService(machine, access));
         context.services()

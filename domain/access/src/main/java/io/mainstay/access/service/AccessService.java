@@ -22,9 +22,11 @@ import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.access.state.AccessSizes;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
@@ -567,6 +569,11 @@ public final class AccessService implements AccessControl {
     }
 
     void propose(AccessCommand command, Consumer<AccessOutcome> done) {
+        long growth = AccessSizes.growthOf(command, machine.view());
+        if (meta.memory().store(StoreKind.ACCESS).excessWith(growth) instanceof String excess) {
+            done.accept(new Rejected(Reason.LIMIT, excess));
+            return;
+        }
         commands.submit(
                 AccessCommandCodec.level(command),
                 AccessCommandCodec.encode(command),

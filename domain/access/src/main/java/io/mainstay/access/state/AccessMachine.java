@@ -70,11 +70,17 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     private boolean changed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile AccessView view = AccessView.EMPTY;
+    private volatile long heapBytes;
 
     /// Registers a listener that runs on the apply thread after a change has become visible to
     /// readers.
     public void onChange(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public long heapBytes() {
+        return heapBytes;
     }
 
     @Override
@@ -502,6 +508,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     public void publish(long appliedOffset) {
         if (changed) {
             view = AccessView.of(revision, users, ports, storedNamespaces, rules, accessKeys);
+            heapBytes = AccessSizes.of(view);
             changed = false;
             listeners.forEach(Runnable::run);
         }

@@ -27,6 +27,9 @@ final class PlanAdmission {
 
     private static final long BUILT_DEFAULT_FILTER_BYTES = 2 * 200;
 
+    /// For each predicate and filter beyond the first.
+    private static final long BUILT_CLAUSE_BYTES = 2 * 560;
+
     /// A smaller change is always admitted, so that an operator can shrink what is stored.
     private static final long SMALL_BYTES = 1 << 20;
 
@@ -43,7 +46,7 @@ final class PlanAdmission {
         }
         long stored = storedBytes(versions);
         if (added > SMALL_BYTES && added + stored > maxBytes) {
-            return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB  (their share of memory.state-bytes). Increase the heap on every node"
+            return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB (their share of memory.state-bytes). Increase the heap on every node"
                     .formatted(added >> 20, versions.size(), stored >> 20, maxBytes >> 20);
         }
         int planBytes = GatewayCommandCodec.planBytes(plan);
@@ -65,12 +68,17 @@ final class PlanAdmission {
                         route ->
                                 sink.accept(
                                         RouteNamespaces.of(route),
-                                        bytes(route) + BUILT_ROUTE_BYTES / 2));
+                                        bytes(route) + builtBytes(route) / 2));
     }
 
     private static long builtBytes(RoutePlan plan) {
-        return plan.routes().size()
-                * (BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES);
+        return plan.routes().stream().mapToLong(PlanAdmission::builtBytes).sum()
+                + BUILT_DEFAULT_FILTER_BYTES * plan.routes().size() * plan.defaultFilters().size();
+    }
+
+    private static long builtBytes(RouteDefinition route) {
+        int clauses = route.predicates().size() + route.filters().size();
+        return BUILT_ROUTE_BYTES + Math.max(0, clauses - 1) * BUILT_CLAUSE_BYTES;
     }
 
     /// Versions share the routes that did not change between them.

@@ -3,6 +3,7 @@ package io.mainstay.rocketmq.service;
 import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
@@ -82,6 +83,12 @@ public final class RocketMqDomain implements Domain {
                 context.services().get(HealthChecks.class),
                 broker.clients(),
                 context.platform().clock());
+        context.platform()
+                .memory()
+                .store(StoreKind.TOPICS)
+                .alsoMeasure(
+                        cursors.perReplica(replica -> replica.machine()).values(),
+                        PopMachine::heapBytes);
         TopicNamespaces namespaces = context.services().get(TopicNamespaces.class);
         var consumers =
                 new PopConsumers(

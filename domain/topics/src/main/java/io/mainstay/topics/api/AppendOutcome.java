@@ -67,7 +67,9 @@ public sealed interface AppendOutcome {
         /// The producer has no open transaction, or has not added this partition to it.
         NO_TRANSACTION(13),
         /// Too many writes are pending, or the disk is full. A later retry may succeed.
-        BUSY(14);
+        BUSY(14),
+        /// The partition does not know the producer, and the memory for producers is full.
+        TOO_MANY_PRODUCERS(15);
 
         private final int number;
 

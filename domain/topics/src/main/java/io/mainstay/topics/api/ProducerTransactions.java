@@ -161,7 +161,9 @@ public interface ProducerTransactions {
         /// Another node coordinates the transactional id.
         NOT_COORDINATOR(5),
         /// The state cannot be read or written now.
-        UNAVAILABLE(6);
+        UNAVAILABLE(6),
+        /// The transactional id is new, and the memory for producers is full. No state machine replies this.
+        TOO_MANY_IDS(7);
 
         private final int number;
 

@@ -1,6 +1,7 @@
 package io.mainstay.topics.command;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.topics.api.Hold;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,9 @@ public sealed interface PartitionCommand {
         /// The sequence number must be the next one, but an unknown producer may start anywhere.
         ANY_START(1),
         /// No check, because the group coordinator's batches have no sequence numbers.
-        NONE(2);
+        NONE(2),
+        /// As [#STRICT], but an unknown producer is rejected, because the leader has no memory for it.
+        KNOWN_PRODUCER(3);
 
         private final int number;
 
@@ -54,6 +57,11 @@ public sealed interface PartitionCommand {
         public int number() {
             return number;
         }
+
+        /// Returns the format level of a command with this check.
+        public int level() {
+            return this == KNOWN_PRODUCER ? FormatLevel.V0_4 : FormatLevel.V0_3;
+        }
     }
 
     /// Creates the partition. Does nothing if it already exists.
@@ -64,6 +72,9 @@ public sealed interface PartitionCommand {
 
     /// Deletes the records before an offset.
     record Truncate(long partition, long from) implements PartitionCommand {}
+
+    /// Deletes the state of the producers that have not written for this long, in all partitions.
+    record ExpireProducers(long idleMs) implements PartitionCommand {}
 
     /// Stores a batch that a compaction pass has rewritten. Its records keep their offsets.
     /// Consumers see it once the pass finishes.

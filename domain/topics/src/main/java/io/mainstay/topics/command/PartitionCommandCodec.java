@@ -8,6 +8,7 @@ import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
 import io.mainstay.topics.command.PartitionCommand.Decide;
 import io.mainstay.topics.command.PartitionCommand.Defer;
 import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.ExpireProducers;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
@@ -28,12 +29,13 @@ import java.util.List;
 ///                          | rewrite:  pass (4) | batch
 ///                          | finish compaction: pass (4) | start (8) | end (8) | batches (4)
 ///                          | checked append: leaderEpoch (4) | check << 4 + end (1) | batch
+/// kind (1) | idleMs (8): expire producers
 /// ```
 /// Big-endian. A checked append stores its transaction number in the batch's base offset, which is
 /// overwritten when the batch is read.
 public final class PartitionCommandCodec {
 
-    /// The format level of all commands but [CheckedAppend] and those of [HeldCommandCodec].
+    /// The lowest format level of the commands; see [#level].
     public static final int LEVEL = 2;
 
     private static final byte APPEND = 1;
@@ -44,6 +46,7 @@ public final class PartitionCommandCodec {
     private static final byte FINISH_COMPACTION = 6;
 
     private static final byte CHECKED_APPEND = 16;
+    private static final byte EXPIRE_PRODUCERS = 32;
     private static final int CHECK_SHIFT = 4;
     private static final int END_MASK = 0x0f;
     private static final int HEADER_BYTES = 9;
@@ -59,12 +62,13 @@ public final class PartitionCommandCodec {
 
     /// The format level that a node needs to read a command.
     public static int level(PartitionCommand command) {
-        return command instanceof CheckedAppend
-                        || command instanceof Defer
-                        || command instanceof Release
-                        || command instanceof Decide
-                ? FormatLevel.V0_3
-                : LEVEL;
+        return switch (command) {
+            case CheckedAppend append -> append.check().level();
+            case Defer defer -> defer.check().level();
+            case Release _, Decide _ -> FormatLevel.V0_3;
+            case ExpireProducers _ -> FormatLevel.V0_4;
+            default -> LEVEL;
+        };
     }
 
     /// @param batch copied, from its position on
@@ -85,7 +89,7 @@ public final class PartitionCommandCodec {
                 .put(batch.duplicate());
     }
 
-    /// Turns an encoded append into a [CheckedAppend], in place. It needs [FormatLevel#V0_3].
+    /// Turns an encoded append into a [CheckedAppend], in place. It needs [SequenceCheck#level].
     ///
     /// @param append begins at index 0
     public static ByteBuffer checked(ByteBuffer append, long transaction, SequenceCheck check) {
@@ -101,6 +105,10 @@ public final class PartitionCommandCodec {
 
     public static ByteBuffer delete(long partition) {
         return header(DELETE, partition, HEADER_BYTES).flip();
+    }
+
+    public static ByteBuffer expireProducers(long idleMs) {
+        return header(EXPIRE_PRODUCERS, idleMs, HEADER_BYTES).flip();
     }
 
     public static ByteBuffer truncate(long partition, long from) {
@@ -185,6 +193,9 @@ public final class PartitionCommandCodec {
         FormatLevel.requireSupported(version);
         ByteBuffer rest = in.duplicate();
         byte kind = rest.get();
+        if (kind == EXPIRE_PRODUCERS) {
+            return new ExpireProducers(rest.getLong());
+        }
         long partition = rest.getLong();
         return switch (kind) {
             case APPEND, CHECKED_APPEND, HeldCommandCodec.RELEASE -> {

@@ -1,10 +1,12 @@
 package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.command.ProducerTransactionCommand;
+import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -99,6 +101,18 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     public CompletableFuture<Outcome> initProducer(String name, int timeoutMs, Producer expected) {
         if (!store.isCoordinator(name)) {
             return notCoordinator();
+        }
+        String excess =
+                store.local(name) == null
+                        ? platform.memory()
+                                .store(StoreKind.PRODUCERS)
+                                .excessWith(ProducerTransactionsMachine.sizeOf(name))
+                        : null;
+        if (excess != null && store.supportsNumberedTransactions()) {
+            // Idle ids expire only when their raft group applies a command. This one does nothing
+            // else.
+            return store.propose(new ProducerTransactionCommand.Expire(name, randomProducerId()))
+                    .thenApply(_ -> new Rejected(Reason.TOO_MANY_IDS));
         }
         return store.propose(
                         store.supportsNumberedTransactions()

@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -23,9 +25,11 @@ final class AclService implements AclStore {
 
     private final AclsMachine machine;
     private final CommandWriter<String> changes;
+    private final StoreMemory memory;
 
     AclService(RaftGroup meta, AclsMachine machine) {
         this.machine = machine;
+        this.memory = meta.memory().store(StoreKind.ACCESS);
         this.changes = new CommandWriter<>(meta, MachineId.ACLS, MAX_PENDING_BYTES);
     }
 
@@ -37,6 +41,15 @@ final class AclService implements AclStore {
     @Override
     public CompletableFuture<SettingsOutcome> change(
             Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
+        long growth =
+                added.stream()
+                        .filter(acl -> !current().all().contains(acl))
+                        .mapToLong(AclsMachine::sizeOf)
+                        .sum();
+        if (memory.excessWith(growth) instanceof String excess) {
+            return CompletableFuture.completedFuture(
+                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+        }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
                 new EncodedCommand(

@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -32,10 +34,12 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
     private final RaftGroup meta;
     private final GroupSettingsMachine machine;
     private final CommandWriter<String> changes;
+    private final StoreMemory memory;
 
     GroupSettingService(RaftGroup meta, GroupSettingsMachine machine) {
         this.meta = meta;
         this.machine = machine;
+        this.memory = meta.memory().store(StoreKind.TOPICS);
         this.changes = new CommandWriter<>(meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES);
     }
 
@@ -88,6 +92,14 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
 
     private CompletableFuture<SettingsOutcome> write(
             String group, Map<String, @Nullable String> updates) {
+        long growth =
+                machine.overrides(group).isEmpty()
+                        ? GroupSettingsMachine.sizeOf(group, updates)
+                        : 0;
+        if (memory.excessWith(growth) instanceof String excess) {
+            return CompletableFuture.completedFuture(
+                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+        }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
                 new EncodedCommand(

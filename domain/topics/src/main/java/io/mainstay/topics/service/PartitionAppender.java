@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Result;
@@ -65,7 +66,12 @@ final class PartitionAppender {
 
     /// Must be called before the first [#append].
     void setTransactionStore(TransactionStateStore transactionStore) {
-        producers = new ProducerAppendHandler(transactionStore, platform.clock());
+        producers =
+                new ProducerAppendHandler(
+                        transactionStore,
+                        platform.clock(),
+                        platform.memory().store(StoreKind.PRODUCERS),
+                        formatLevel);
         leaders.serve(
                 PartitionRpcs.MARKER, (led, marker, done) -> appendMarker(led.id(), marker, done));
     }

@@ -152,7 +152,7 @@ final class PartitionRaftGroup implements AutoCloseable {
             return;
         }
         commands.submit(
-                checks == null ? PartitionCommandCodec.LEVEL : FormatLevel.V0_3,
+                checks == null ? PartitionCommandCodec.LEVEL : checks.sequence().level(),
                 PartitionCommandCodec.APPEND_BYTES + batch.remaining(),
                 to -> {
                     PartitionCommandCodec.append(
@@ -194,7 +194,7 @@ final class PartitionRaftGroup implements AutoCloseable {
             PartitionCommandCodec.checked(commandHeader, checks.transaction(), checks.sequence());
         }
         commands.submitWithPayload(
-                FormatLevel.V0_3,
+                checks == null ? FormatLevel.V0_3 : checks.sequence().level(),
                 commandHeader,
                 batch.remaining(),
                 () -> {
@@ -218,7 +218,7 @@ final class PartitionRaftGroup implements AutoCloseable {
         SequenceCheck check = checks == null ? SequenceCheck.ANY_START : checks.sequence();
         if (HeldCommandCodec.deferBytes(deferred) <= CommandBatcher.MAX_SMALL_COMMAND_BYTES) {
             commands.submit(
-                    FormatLevel.V0_3,
+                    check.level(),
                     HeldCommandCodec.defer(partition, lastLeaderEpoch(), check, original, deferred),
                     false,
                     done);
@@ -227,7 +227,7 @@ final class PartitionRaftGroup implements AutoCloseable {
         DeferredBatch empty =
                 DeferredBatch.whole(deferred.parts().getFirst().hold(), ByteBuffer.allocate(0));
         commands.submitWithPayload(
-                FormatLevel.V0_3,
+                check.level(),
                 HeldCommandCodec.defer(partition, 0, check, original, empty),
                 original.remaining(),
                 () -> ByteBuffer.wrap(PartitionRpcs.toArray(original)),
@@ -260,6 +260,12 @@ final class PartitionRaftGroup implements AutoCloseable {
     /// Like [#propose], but accepted even when the disk is full.
     void proposeFreeing(ByteBuffer command, Consumer<AppendOutcome> done) {
         commands.proposeFreeing(PartitionCommandCodec.LEVEL, command, done);
+    }
+
+    /// Deletes the state of idle producers, also when the disk is full. Not forwarded.
+    void expireProducers(long idleMs) {
+        commands.proposeFreeing(
+                FormatLevel.V0_4, PartitionCommandCodec.expireProducers(idleMs), _ -> {});
     }
 
     /// Proposes a command that this node issues as leader. It is not forwarded.

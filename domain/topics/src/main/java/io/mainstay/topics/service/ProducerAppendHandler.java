@@ -1,9 +1,12 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /// Admits the batches of idempotent and transactional producers at the partition's leader.
 ///
@@ -38,6 +42,9 @@ import java.util.function.Consumer;
 /// at sequence 0, with a retriable error. Producers retry their oldest batch first. If the same
 /// batch arrives again, none is missing: the partition has expired the producer's state, and
 /// accepts the batch.
+///
+/// **Memory.** While the store of producers is full, a partition accepts only the producers that it
+/// knows. It never forgets one to make room, because a retry could then be stored twice.
 ///
 /// Thread-safe.
 final class ProducerAppendHandler {
@@ -70,6 +77,8 @@ final class ProducerAppendHandler {
 
     private final TransactionStateStore transactions;
     private final VerificationCache remotelyVerified;
+    private final StoreMemory memory;
+    private final IntSupplier formatLevel;
 
     /// Batches queued behind one that is being verified. Guarded by itself.
     private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
@@ -77,7 +86,14 @@ final class ProducerAppendHandler {
     /// The lowest sequence number seen from each producer that a partition has rejected as unknown.
     private final Map<Key, Integer> rejectedStarts = new ConcurrentHashMap<>();
 
-    ProducerAppendHandler(TransactionStateStore transactions, Clock clock) {
+    /// @param memory the store of producers
+    ProducerAppendHandler(
+            TransactionStateStore transactions,
+            Clock clock,
+            StoreMemory memory,
+            IntSupplier formatLevel) {
+        this.memory = memory;
+        this.formatLevel = formatLevel;
         this.transactions = transactions;
         this.remotelyVerified = new VerificationCache(clock);
     }
@@ -212,7 +228,7 @@ final class ProducerAppendHandler {
                     new Rejected(
                             Reason.CONCURRENT_TRANSACTION,
                             "The previous transaction is being completed");
-            case NOT_COORDINATOR, UNAVAILABLE ->
+            case NOT_COORDINATOR, UNAVAILABLE, TOO_MANY_IDS ->
                     new Rejected(Reason.BUSY, "The transaction cannot be verified now");
         };
     }
@@ -228,9 +244,11 @@ final class ProducerAppendHandler {
         // In version 2 of the transaction protocol every transaction starts at sequence 0.
         boolean startsAtZero = pending.transaction != null && pending.transaction.addsPartition();
         SequenceCheck check =
-                lowest != null && lowest == sequence
-                        ? SequenceCheck.ANY_START
-                        : SequenceCheck.STRICT;
+                memory.wasFull() && formatLevel.getAsInt() >= FormatLevel.V0_4
+                        ? SequenceCheck.KNOWN_PRODUCER
+                        : lowest != null && lowest == sequence
+                                ? SequenceCheck.ANY_START
+                                : SequenceCheck.STRICT;
         Consumer<AppendOutcome> done = pending.done;
         pending.writer.write(
                 pending.batch,
@@ -238,6 +256,11 @@ final class ProducerAppendHandler {
                 outcome -> {
                     if (outcome instanceof Rejected) {
                         remotelyVerified.remove(key.producer.id(), key.partition);
+                    }
+                    if (outcome instanceof Rejected rejected
+                            && rejected.reason() == Reason.TOO_MANY_PRODUCERS) {
+                        done.accept(tooManyProducers());
+                        return;
                     }
                     if (outcome instanceof Rejected(Reason reason, String message, var _)
                             && reason == Reason.NOT_FIRST_BATCH) {
@@ -251,6 +274,16 @@ final class ProducerAppendHandler {
                     }
                     done.accept(outcome);
                 });
+    }
+
+    private Rejected tooManyProducers() {
+        return new Rejected(
+                Reason.TOO_MANY_PRODUCERS,
+                "New producer rejected: %s take their whole share of memory.state-bytes (%,d). Reuse producers, lower %s, or give every node a larger heap"
+                        .formatted(
+                                memory.kind().contents(),
+                                memory.limitBytes(),
+                                ProducerExpiration.SETTING.key()));
     }
 
     private void onRejectedStart(Key key, int sequence) {

@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -21,9 +23,11 @@ final class QuotaService implements QuotaStore {
 
     private final QuotasMachine machine;
     private final CommandWriter<String> changes;
+    private final StoreMemory memory;
 
     QuotaService(RaftGroup meta, QuotasMachine machine) {
         this.machine = machine;
+        this.memory = meta.memory().store(StoreKind.ACCESS);
         this.changes = new CommandWriter<>(meta, MachineId.QUOTAS, MAX_PENDING_BYTES);
     }
 
@@ -34,6 +38,18 @@ final class QuotaService implements QuotaStore {
 
     @Override
     public CompletableFuture<SettingsOutcome> change(List<Change> updates) {
+        long growth =
+                updates.stream()
+                        .filter(
+                                update ->
+                                        update.value() != null
+                                                && !current().all().containsKey(update.entity()))
+                        .mapToLong(update -> QuotasMachine.sizeOf(update.entity()))
+                        .sum();
+        if (memory.excessWith(growth) instanceof String excess) {
+            return CompletableFuture.completedFuture(
+                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+        }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
                 new EncodedCommand(

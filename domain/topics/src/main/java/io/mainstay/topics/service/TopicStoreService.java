@@ -562,4 +562,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         codecs.close();
         workers.forEach(WorkerPool::close);
     }
+
+    /// Returns a live view of the local replicas.
+    Collection<PartitionRaftGroup> partitionGroups() {
+        return groups.values();
+    }
 }

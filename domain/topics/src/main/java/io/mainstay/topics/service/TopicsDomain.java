@@ -5,7 +5,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
@@ -29,6 +29,7 @@ import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionProducers;
+import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicStore;
@@ -39,7 +40,6 @@ import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.namespace.NamespacedTopicStore;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.topics.state.AclsMachine;
-import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.TopicsMachine;
@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +63,7 @@ import java.util.function.IntSupplier;
 public final class TopicsDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
 
     private final DomainContext context;
     private final NamespaceLimits limits;
@@ -96,7 +96,17 @@ public final class TopicsDomain implements Domain {
 
     /// @param limits creates the limits from the node's services, which are registered only later
     public static DomainFactory factory(Function<NodeServices, NamespaceLimits> limits) {
-        return context -> new TopicsDomain(context, limits.apply(context.services()));
+        return new DomainFactory() {
+            @Override
+            public List<Setting> settings() {
+                return List.of(ProducerExpiration.SETTING);
+            }
+
+            @Override
+            public Domain open(DomainContext context) {
+                return new TopicsDomain(context, limits.apply(context.services()));
+            }
+        };
     }
 
     @Override
@@ -173,6 +183,7 @@ public final class TopicsDomain implements Domain {
                             + STARTUP_TIMEOUT.toSeconds()
                             + " s; see the node's log");
         }
+        chargeMemory(runtime, topicStore);
         startHeldRecordsAndLocks(runtime, topicStore);
         startServices(hosted, runtime, topicStore);
     }
@@ -293,7 +304,7 @@ public final class TopicsDomain implements Domain {
                         stores,
                         limits,
                         context.platform().clock(),
-                        chargeConsumerGroups());
+                        context.platform().memory().store(StoreKind.TOPICS));
         context.services().register(TopicNamespaces.class, namespaces);
         startLagMonitor(lag, runtime);
         TopicStreamAdapter streamAdapter =
@@ -311,14 +322,17 @@ public final class TopicsDomain implements Domain {
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
     }
 
-    /// Counts the groups of this node's replicas with the topics.
-    private StoreMemory chargeConsumerGroups() {
-        StoreMemory memory = context.platform().memory().store(StoreKind.TOPICS);
-        Collection<ConsumerGroupsMachine> tables =
-                data.consumerGroups().perReplica(replica -> replica.machine()).values();
-        memory.alsoMeasureWith(
-                () -> tables.stream().mapToLong(ConsumerGroupsMachine::heapBytes).sum());
-        return memory;
+    private void chargeMemory(ServiceRuntime runtime, TopicStoreService topicStore) {
+        TopicsMemory memory = new TopicsMemory(context.platform().memory(), data);
+        memory.chargeConsumerGroups(groupSettings);
+        memory.chargeProducers(topics::view);
+        memory.chargeAccess(acls, quotas);
+        var expirer =
+                new ProducerExpirer(
+                        topicStore.partitionGroups(),
+                        () -> context.placement().placement().level(),
+                        context.settings().number(ProducerExpiration.SETTING.key()));
+        runtime.every(EXPIRY_INTERVAL, expirer::run);
     }
 
     private void startLagMonitor(ConsumerLagService lag, ServiceRuntime runtime) {

@@ -2,6 +2,9 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.AclSet;
@@ -15,13 +18,29 @@ import java.util.TreeSet;
 /// Stores the ACLs in `meta`. A reply is empty on success, otherwise an error message.
 public final class AclsMachine extends SmallMachine<AclCommand, String> {
 
+    private static final int ACL_BYTES = 420;
+
     private final TreeSet<KafkaAcl> acls = new TreeSet<>();
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private boolean changed;
     private volatile AclSet view = AclSet.NONE;
 
     /// Returns the ACLs as of the last published command. Any thread.
     public AclSet view() {
         return view;
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    /// An ACL is in three sorted sets and two indexes.
+    public static long sizeOf(KafkaAcl acl) {
+        return ACL_BYTES
+                + 2 * HeapSize.of(acl.name())
+                + HeapSize.of(acl.principal())
+                + HeapSize.of(acl.host());
     }
 
     @Override
@@ -53,6 +72,8 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
         if (changed) {
             changed = false;
             view = AclSet.ofCluster(acls);
+            heapBytes.clear();
+            acls.forEach(acl -> heapBytes.add(QualifiedName.namespaceOf(acl.name()), sizeOf(acl)));
         }
     }
 

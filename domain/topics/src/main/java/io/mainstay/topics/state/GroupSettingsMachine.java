@@ -2,6 +2,9 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.GroupSettingStore;
@@ -21,9 +24,13 @@ import java.util.function.BiConsumer;
 /// otherwise an error message.
 public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand, String> {
 
+    private static final int GROUP_BYTES = 200;
+    private static final int SETTING_BYTES = 56;
+
     private final TreeMap<String, Map<String, String>> groups = new TreeMap<>();
     private final TreeMap<String, Map<String, String>> changed = new TreeMap<>();
     private final Map<String, Map<String, String>> views = new ConcurrentHashMap<>();
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private @Nullable BiConsumer<String, Map<String, String>> listener;
 
     /// Returns a group's non-default settings as of the last published command. Any thread.
@@ -40,6 +47,21 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
     public void subscribe(BiConsumer<String, Map<String, String>> subscriber) {
         views.forEach(subscriber);
         listener = subscriber;
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    public static long sizeOf(String group, Map<String, ? extends @Nullable String> settings) {
+        long bytes = 0;
+        for (var setting : settings.entrySet()) {
+            if (setting.getValue() instanceof String value) {
+                bytes += SETTING_BYTES + HeapSize.of(setting.getKey()) + HeapSize.of(value);
+            }
+        }
+        return bytes == 0 ? 0 : bytes + GROUP_BYTES + HeapSize.of(group);
     }
 
     @Override
@@ -85,6 +107,9 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
     public void publish(long appliedOffset) {
         changed.forEach(
                 (group, settings) -> {
+                    heapBytes.add(
+                            QualifiedName.namespaceOf(group),
+                            sizeOf(group, settings) - sizeOf(group, overrides(group)));
                     if (settings.isEmpty()) {
                         views.remove(group);
                     } else {

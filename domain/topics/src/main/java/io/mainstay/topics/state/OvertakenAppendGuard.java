@@ -28,6 +28,9 @@ final class OvertakenAppendGuard {
             @Nullable ProducerState producer, CheckedAppend checked, long start) {
         BatchHeader header = checked.append().header();
         boolean marker = checked.append().end() != TransactionEnd.NONE;
+        if (producer == null && checked.check() == SequenceCheck.KNOWN_PRODUCER) {
+            return new Rejected(Reason.TOO_MANY_PRODUCERS, "No memory for a new producer");
+        }
         if (producer == null) {
             return !marker && checked.check() == SequenceCheck.STRICT && header.sequence() != 0
                     ? new Rejected(

@@ -11,6 +11,7 @@ import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
 import io.mainstay.topics.api.AppendOutcome.Stored;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
+import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
@@ -39,7 +40,9 @@ final class PartitionState {
 
     /// A producer that has not written for this long expires, unless it has an open transaction;
     /// Kafka's default.
-    static final long PRODUCER_EXPIRATION_MS = 24L * 60 * 60 * 1000;
+    static final long PRODUCER_EXPIRATION_MS = ProducerExpiration.MAX_MS;
+
+    private static final int ABORTED_TRANSACTION_BYTES = 56;
 
     private static final long EXPIRATION_CHECK_INTERVAL_MS = 10L * 60 * 1000;
 
@@ -205,14 +208,33 @@ final class PartitionState {
     private void expireProducers(long timeMs) {
         if (timeMs - lastExpirationCheckMs >= EXPIRATION_CHECK_INTERVAL_MS) {
             lastExpirationCheckMs = timeMs;
-            producers
-                    .values()
-                    .removeIf(
-                            producer ->
-                                    producer.transactionStartOffset < 0
-                                            && timeMs - producer.lastWriteMs
-                                                    >= PRODUCER_EXPIRATION_MS);
+            expireProducers(timeMs, PRODUCER_EXPIRATION_MS);
         }
+    }
+
+    /// @return whether a producer expired
+    boolean expireProducers(long timeMs, long idleMs) {
+        return producers
+                .values()
+                .removeIf(
+                        producer ->
+                                producer.transactionStartOffset < 0
+                                        && timeMs - producer.lastWriteMs >= idleMs);
+    }
+
+    /// Returns the oldest last write of a producer that can expire; `Long.MAX_VALUE` if there is none.
+    long oldestProducerWriteMs() {
+        return producers.values().stream()
+                .filter(producer -> producer.transactionStartOffset < 0)
+                .mapToLong(producer -> producer.lastWriteMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /// Estimates the heap of the producers and their aborted transactions.
+    long producerBytes() {
+        return (long) producers.size() * ProducerState.HEAP_BYTES
+                + (long) aborted.size() * ABORTED_TRANSACTION_BYTES;
     }
 
     /// @param from a value beyond the log end offset deletes all records

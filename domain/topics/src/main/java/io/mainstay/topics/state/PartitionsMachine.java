@@ -18,6 +18,7 @@ import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
 import io.mainstay.topics.command.PartitionCommand.Decide;
 import io.mainstay.topics.command.PartitionCommand.Defer;
 import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.ExpireProducers;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.HeldPart;
 import io.mainstay.topics.command.PartitionCommand.Open;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
@@ -80,6 +82,12 @@ public final class PartitionsMachine
     private final NavigableMap<Long, HeldSummary> heldSummaries = new ConcurrentSkipListMap<>();
     private volatile Runnable decisionListener = () -> {};
     private boolean hasDecisions;
+
+    /// By partition, without zeros.
+    private final Map<Long, Long> producerBytesByPartition = new ConcurrentHashMap<>();
+
+    private final AtomicLong producerBytes = new AtomicLong();
+    private volatile long producersIdleSinceMs = Long.MAX_VALUE;
 
     /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {
@@ -127,6 +135,21 @@ public final class PartitionsMachine
     public @Nullable List<ActiveProducer> producers(long id) {
         PartitionState partition = partitions.get(id);
         return partition == null ? null : partition.producers();
+    }
+
+    /// Estimates the heap of the producers and their aborted transactions. Any thread.
+    public long producerBytes() {
+        return producerBytes.get();
+    }
+
+    /// Returns a live view of [#producerBytes] by partition. Any thread.
+    public Map<Long, Long> producerBytesByPartition() {
+        return Collections.unmodifiableMap(producerBytesByPartition);
+    }
+
+    /// Returns a lower bound of the last writes of the producers that can expire. Any thread.
+    public long producersIdleSinceMs() {
+        return producersIdleSinceMs;
     }
 
     @Override
@@ -205,6 +228,9 @@ public final class PartitionsMachine
 
     @Override
     public Applied<AppendOutcome> apply(long offset, long timeMs, PartitionCommand command) {
+        if (timeMs < producersIdleSinceMs) {
+            producersIdleSinceMs = timeMs;
+        }
         return Applied.of(apply(timeMs, command));
     }
 
@@ -248,6 +274,13 @@ public final class PartitionsMachine
                 changed.add(id);
                 yield new Stored(partition.start(), partition.start());
             }
+            case ExpireProducers(long idleMs) -> {
+                partitions.values().stream()
+                        .filter(partition -> partition.expireProducers(timeMs, idleMs))
+                        .forEach(partition -> changed.add(partition.id));
+                findIdleProducers();
+                yield DONE;
+            }
             case Rewrite batch ->
                     applyCompactionStep(partitions.get(batch.partition()), p -> p.rewrite(batch));
             case FinishCompaction done -> {
@@ -256,6 +289,22 @@ public final class PartitionsMachine
                         partitions.get(done.partition()), p -> p.finishCompaction(done));
             }
         };
+    }
+
+    private void findIdleProducers() {
+        producersIdleSinceMs =
+                partitions.values().stream()
+                        .mapToLong(PartitionState::oldestProducerWriteMs)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+    }
+
+    private void publishProducerBytes(long id, long bytes) {
+        long change = bytes - producerBytesByPartition.getOrDefault(id, 0L);
+        if (change != 0) {
+            producerBytesByPartition.compute(id, (_, _) -> bytes == 0 ? null : bytes);
+            producerBytes.addAndGet(change);
+        }
     }
 
     private AppendOutcome append(long id, Function<PartitionState, AppendOutcome> append) {
@@ -309,6 +358,7 @@ public final class PartitionsMachine
             } else {
                 views.put(id, partition.view());
             }
+            publishProducerBytes(id, partition == null ? 0 : partition.producerBytes());
             if (held.get(id) instanceof HeldBatches batches && batches.size() > 0) {
                 heldSummaries.put(id, batches.summary());
             } else {
@@ -371,6 +421,7 @@ public final class PartitionsMachine
             partitions.put(partition.id, partition);
         }
         changed.addAll(partitions.keySet());
+        findIdleProducers();
         held.clear();
         for (long left = version >= WITH_HELD_BATCHES ? section.getLong() : 0; left > 0; left--) {
             held.put(section.getLong(), HeldBatches.read(section, store));

@@ -18,6 +18,9 @@ final class ProducerState {
 
     static final short NO_EPOCH = -1;
 
+    /// With all its batches, and its entry in the partition's map.
+    static final int HEAP_BYTES = 344;
+
     final long id;
     short epoch = NO_EPOCH;
 
@@ -30,7 +33,7 @@ final class ProducerState {
     /// The number of its latest transaction whose marker is stored here, or 0.
     long lastMarker;
 
-    private final ArrayDeque<Batch> recentBatches = new ArrayDeque<>();
+    private final ArrayDeque<Batch> recentBatches = new ArrayDeque<>(RETAINED_BATCHES);
 
     private record Batch(int firstSequence, int lastSequence, long baseOffset) {}
 

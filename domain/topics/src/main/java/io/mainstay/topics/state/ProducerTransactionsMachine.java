@@ -4,7 +4,10 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.topics.api.ProducerTransactions.EndReason;
@@ -52,10 +55,14 @@ public final class ProducerTransactionsMachine
 
     private static final long EXPIRATION_CHECK_INTERVAL_MS = 60L * 60 * 1000;
 
+    private static final int ID_BYTES = 360;
+    private static final int PARTITION_BYTES = 64;
+
     private final TreeMap<String, ProducerTransactionView> producers = new TreeMap<>();
     private final Set<String> changed = new HashSet<>();
     private final Map<String, ProducerTransactionView> views = new ConcurrentHashMap<>();
     private final Map<Long, ProducerTransactionView> byId = new ConcurrentHashMap<>();
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private long lastExpirationCheckMs;
 
     /// Returns the state of a transactional id; `null` if it is unknown. Any thread.
@@ -71,6 +78,24 @@ public final class ProducerTransactionsMachine
     /// Returns the state of all transactional ids. Any thread.
     public Collection<ProducerTransactionView> producers() {
         return Collections.unmodifiableCollection(views.values());
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    /// Estimates the heap of a transactional id without an open transaction.
+    public static long sizeOf(String name) {
+        return ID_BYTES + 2 * HeapSize.of(name);
+    }
+
+    private static long sizeOf(@Nullable ProducerTransactionView view) {
+        return view == null
+                ? 0
+                : sizeOf(view.name())
+                        + (long) PARTITION_BYTES
+                                * (view.partitions().size() + view.groups().size());
     }
 
     @Override
@@ -139,6 +164,7 @@ public final class ProducerTransactionsMachine
             ProducerTransactionView current = producers.get(name);
             ProducerTransactionView before =
                     current == null ? views.remove(name) : views.put(name, current);
+            heapBytes.add(QualifiedName.namespaceOf(name), sizeOf(current) - sizeOf(before));
             if (before != null
                     && (current == null || current.producer().id() != before.producer().id())) {
                 byId.remove(before.producer().id());

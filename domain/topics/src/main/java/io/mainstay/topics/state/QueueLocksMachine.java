@@ -2,6 +2,9 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.command.QueueLockCommand;
@@ -22,6 +25,7 @@ import java.util.TreeMap;
 /// proposal delayed. It therefore shortens only the leases that its own process requested before it.
 public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List<Long>> {
     private static final int MAX_LOCKS = 50_000;
+    private static final int LOCK_BYTES = 112;
     private static final long PURGE_INTERVAL_MS = 10_000;
 
     private record Key(long partition, String group) {}
@@ -36,7 +40,36 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
 
     private final TreeMap<Key, Lease> leases =
             new TreeMap<>(Comparator.comparingLong(Key::partition).thenComparing(Key::group));
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private long purgedMs;
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    private void charge(Key key, @Nullable Lease lease, int sign) {
+        if (lease != null) {
+            heapBytes.add(
+                    QualifiedName.namespaceOf(key.group),
+                    sign * (LOCK_BYTES + HeapSize.of(key.group) + HeapSize.of(lease.client)));
+        }
+    }
+
+    private void put(Key key, Lease lease) {
+        charge(key, leases.put(key, lease), -1);
+        charge(key, lease, 1);
+    }
+
+    private void purge(long timeMs) {
+        for (var each = leases.entrySet().iterator(); each.hasNext(); ) {
+            Map.Entry<Key, Lease> entry = each.next();
+            if (entry.getValue().endMs() <= timeMs) {
+                charge(entry.getKey(), entry.getValue(), -1);
+                each.remove();
+            }
+        }
+    }
 
     @Override
     public MachineId id() {
@@ -52,7 +85,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     public Applied<List<Long>> apply(long offset, long timeMs, QueueLockCommand command) {
         if (timeMs - purgedMs >= PURGE_INTERVAL_MS) {
             purgedMs = timeMs;
-            leases.values().removeIf(lease -> lease.endMs() <= command.clock().reachedMs(timeMs));
+            purge(command.clock().reachedMs(timeMs));
         }
         List<Long> granted = new ArrayList<>();
         for (long partition : command.partitions()) {
@@ -74,7 +107,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
         long untilMs = command.clock().endMs(timeMs, command.remainingMs());
         if (old != null && old.source == command.source()) {
             long request = Math.max(old.request, command.request());
-            leases.put(
+            put(
                     key,
                     new Lease(
                             old.client,
@@ -84,7 +117,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
                             old.earlierSourcesUntilMs));
         } else {
             long earlierMs = old == null ? 0 : old.endMs();
-            leases.put(
+            put(
                     key,
                     new Lease(
                             command.client(),
@@ -104,7 +137,7 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
                 && old.request < command.request()) {
             long untilMs =
                     Math.min(old.untilMs, command.clock().endMs(timeMs, command.remainingMs()));
-            leases.put(
+            put(
                     key,
                     new Lease(
                             old.client,
@@ -149,9 +182,10 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     @Override
     protected void read(FieldReader in) {
         leases.clear();
+        heapBytes.clear();
         purgedMs = in.number();
         for (int left = in.count(1); left > 0; left--) {
-            leases.put(
+            put(
                     new Key(in.number(), in.text()),
                     new Lease(in.text(), in.number(), in.number(), in.number(), in.number()));
         }

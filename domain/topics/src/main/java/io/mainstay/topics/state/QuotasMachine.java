@@ -2,6 +2,7 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.QuotaEntity;
@@ -16,12 +17,16 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// Stores the client quotas in `meta`. A reply is empty on success, otherwise an error message.
 public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
 
+    private static final int ENTITY_BYTES = 220;
+
     private volatile QuotaSet view = QuotaSet.NONE;
+    private volatile long heapBytes;
 
     /// The view to publish next. Each command replaces it instead of modifying it.
     private QuotaSet next = view;
@@ -29,6 +34,17 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
     /// Returns the quotas as of the last published command. Any thread.
     public QuotaSet view() {
         return view;
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    public static long sizeOf(QuotaEntity entity) {
+        return ENTITY_BYTES
+                + HeapSize.of(Objects.toString(entity.user(), ""))
+                + HeapSize.of(Objects.toString(entity.client(), ""));
     }
 
     @Override
@@ -74,6 +90,7 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
     public void publish(long appliedOffset) {
         if (view != next) {
             view = next;
+            heapBytes = next.all().keySet().stream().mapToLong(QuotasMachine::sizeOf).sum();
         }
     }
 

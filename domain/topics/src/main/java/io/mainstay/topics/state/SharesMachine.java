@@ -2,6 +2,9 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.ShareGroupPartition;
@@ -21,9 +24,13 @@ import java.util.function.LongConsumer;
 /// command was accepted.
 public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
 
+    private static final int PROGRESS_BYTES = 240;
+    private static final int RANGE_BYTES = 44;
+
     private final TreeMap<ShareGroupPartition, StoredProgress> table = new TreeMap<>();
     private final TreeMap<ShareGroupPartition, Boolean> changed = new TreeMap<>();
     private final Map<ShareGroupPartition, ShareProgress> views = new ConcurrentHashMap<>();
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private volatile @Nullable LongConsumer listener;
 
     private record StoredProgress(int leaderEpoch, ShareProgress progress) {}
@@ -43,6 +50,19 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
     /// Returns all progress as of the last published command. Any thread.
     public Map<ShareGroupPartition, ShareProgress> all() {
         return Map.copyOf(views);
+    }
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    private static long sizeOf(ShareGroupPartition key, @Nullable ShareProgress progress) {
+        return progress == null
+                ? 0
+                : PROGRESS_BYTES
+                        + HeapSize.of(key.group())
+                        + (long) RANGE_BYTES * progress.ranges().size();
     }
 
     @Override
@@ -89,6 +109,10 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
     public void publish(long appliedOffset) {
         for (ShareGroupPartition key : changed.keySet()) {
             StoredProgress stored = table.get(key);
+            heapBytes.add(
+                    QualifiedName.namespaceOf(key.group()),
+                    sizeOf(key, stored == null ? null : stored.progress)
+                            - sizeOf(key, views.get(key)));
             if (stored == null) {
                 views.remove(key);
             } else {

@@ -160,6 +160,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                 NO_TRANSACTION,
                                 OUTSIDE_TRANSACTION,
                                 CONCURRENT_TRANSACTION,
+                                TOO_MANY_PRODUCERS,
                                 BUSY ->
                                 PublishOutcome.FAILED;
                     };

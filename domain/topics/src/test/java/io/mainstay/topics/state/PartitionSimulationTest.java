@@ -1,6 +1,7 @@
 package io.mainstay.topics.state;
 
 import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimWorkload;
@@ -10,6 +11,7 @@ import io.mainstay.topics.TestBatches;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.ConsumerGroupCommand.Entry;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.command.ProducerTransactionCommand;
@@ -52,6 +54,7 @@ class PartitionSimulationTest {
         public Command command(int group, long number, RandomGenerator random) {
             return switch (random.nextInt(8)) {
                 case 0 -> ofProducers(random);
+                case 3 -> ofProducerMemory(random);
                 case 1, 2 -> ofConsumers(random);
                 default -> ofPartition(random);
             };
@@ -80,6 +83,19 @@ class PartitionSimulationTest {
                     MachineId.PRODUCERS,
                     ProducerTransactionCommand.LEVEL,
                     ProducerTransactionCommand.encode(command));
+        }
+
+        private static Command ofProducerMemory(RandomGenerator random) {
+            ByteBuffer batch = TestBatches.idempotent(1, random.nextInt(4), 0, random.nextInt(4));
+            ByteBuffer append =
+                    PartitionCommandCodec.append(random.nextInt(3), 1, TransactionEnd.NONE, batch);
+            return new Command(
+                    MachineId.LOGS,
+                    FormatLevel.V0_4,
+                    random.nextBoolean()
+                            ? PartitionCommandCodec.expireProducers(random.nextInt(500))
+                            : PartitionCommandCodec.checked(
+                                    append, 0, SequenceCheck.KNOWN_PRODUCER));
         }
 
         private static Command ofPartition(RandomGenerator random) {

@@ -8,6 +8,7 @@ import io.mainstay.topics.api.AppendOutcome.Duplicate;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
 import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.view.AbortedTransactionEntry;
@@ -217,5 +218,45 @@ class PartitionsMachineTest {
 
         assertThat(machine.partition(PARTITION)).isNull();
         assertThat(reason(append(TestBatches.plain(1, 0)))).isEqualTo(Reason.NO_PARTITION);
+    }
+
+    @Test
+    void withoutMemoryOnlyKnownProducersAppend() {
+        append(TestBatches.idempotent(1, 5, 0, 0));
+        long bytes = machine.producerBytes();
+
+        assertThat(reason(appendIfKnown(6, 0))).isEqualTo(Reason.TOO_MANY_PRODUCERS);
+        assertThat(appendIfKnown(5, 0)).isEqualTo(new Duplicate(0, 0));
+        assertThat(appendIfKnown(5, 1)).isEqualTo(new Stored(1, 0));
+        assertThat(machine.producerBytes()).isPositive().isEqualTo(bytes);
+    }
+
+    private AppendOutcome appendIfKnown(int producer, int sequence) {
+        ByteBuffer append =
+                PartitionCommandCodec.append(
+                        PARTITION,
+                        1,
+                        TransactionEnd.NONE,
+                        TestBatches.idempotent(1, producer, 0, sequence));
+        return apply(PartitionCommandCodec.checked(append, 0, SequenceCheck.KNOWN_PRODUCER));
+    }
+
+    @Test
+    void idleProducersExpireUnlessTheirTransactionIsOpen() {
+        append(TestBatches.idempotent(1, 5, 0, 0));
+        append(TestBatches.transactional(1, 6, 0));
+
+        apply(PartitionCommandCodec.expireProducers(1));
+        assertThat(machine.producers(PARTITION)).hasSize(2);
+        assertThat(machine.producersIdleSinceMs()).isEqualTo(1_000);
+
+        apply(PartitionCommandCodec.expireProducers(0));
+        assertThat(machine.producers(PARTITION))
+                .extracting(active -> active.producer().id())
+                .containsExactly(6L);
+        assertThat(machine.producerBytes()).isEqualTo(ProducerState.HEAP_BYTES);
+
+        apply(PartitionCommandCodec.delete(PARTITION));
+        assertThat(machine.producerBytes()).isZero();
     }
 }

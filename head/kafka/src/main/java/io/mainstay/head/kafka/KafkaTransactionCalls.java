@@ -84,6 +84,7 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
 
                     case NOT_COORDINATOR -> Errors.NOT_COORDINATOR;
                     case UNAVAILABLE -> Errors.COORDINATOR_NOT_AVAILABLE;
+                    case TOO_MANY_IDS -> Errors.POLICY_VIOLATION;
                 }
                 : Errors.NONE;
     }

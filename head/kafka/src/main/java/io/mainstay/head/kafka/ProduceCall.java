@@ -259,6 +259,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                             ? Errors.CONCURRENT_TRANSACTIONS
                             : Errors.NOT_ENOUGH_REPLICAS;
             case BUSY, NOT_FIRST_BATCH -> Errors.NOT_ENOUGH_REPLICAS;
+            case TOO_MANY_PRODUCERS -> Errors.POLICY_VIOLATION;
         };
     }
 }

@@ -5,6 +5,8 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
+import io.mainstay.messaging.api.TopologyChange.PutPermission;
+import io.mainstay.messaging.api.TopologyChange.PutPolicy;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
@@ -13,7 +15,7 @@ import io.mainstay.messaging.topology.state.TopologySizes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// Reserves memory for a new queue, exchange or binding until its declaration has an outcome. Thread-safe.
+/// Reserves memory for a new queue, exchange, binding, policy or permission until its declaration has an outcome. Thread-safe.
 record TopologyAdmission(StoreMemory memory) {
 
     CompletableFuture<TopologyOutcome> admit(
@@ -41,6 +43,11 @@ record TopologyAdmission(StoreMemory memory) {
             case Bind bind ->
                     TopologySizes.ofBinding(
                             bind.source(), bind.destination(), bind.routingKey(), bind.arguments());
+            case PutPolicy policy ->
+                    TopologySizes.ofPolicy(policy.name(), policy.pattern(), policy.definition());
+            case PutPermission put ->
+                    TopologySizes.ofPermission(
+                            put.user(), put.vhost(), put.configure(), put.write(), put.read());
             default -> 0;
         };
     }
@@ -64,6 +71,14 @@ record TopologyAdmission(StoreMemory memory) {
                                                                     .equals(bind.routingKey())
                                                             && each.arguments()
                                                                     .equals(bind.arguments()));
+            case PutPolicy put ->
+                    view.vhost(put.vhost()) instanceof VhostView vhost
+                            && vhost.policies().stream()
+                                    .anyMatch(
+                                            policy ->
+                                                    policy.name().equals(put.name())
+                                                            && policy.operator() == put.operator());
+            case PutPermission put -> view.permission(put.user(), put.vhost()) != null;
             default -> true;
         };
     }

@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology.state;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.PersistentMap;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
@@ -30,6 +31,8 @@ import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.PermissionView;
+import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
@@ -79,6 +82,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
     private final Map<String, Long> heapBytesByVhost = new ConcurrentHashMap<>();
     private final AtomicLong heapBytes = new AtomicLong();
+    private final NamespaceBytes permissionBytes = new NamespaceBytes();
     private boolean changed;
     private volatile TopologyView view;
 
@@ -146,7 +150,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         return view;
     }
 
-    /// Charges the queues, exchanges and bindings to this store.
+    /// Charges the definitions to this store.
     public void chargeTo(StoreMemory memory) {
         memory.measureWith(heapBytes::get);
         memory.measureNamespacesWith(
@@ -154,6 +158,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                         heapBytesByVhost.forEach(
                                 (vhost, bytes) ->
                                         sink.accept(NamespaceName.ofVhost(vhost), bytes)));
+        memory.alsoMeasure(List.of(permissionBytes), bytes -> bytes);
     }
 
     @Override
@@ -272,6 +277,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                     new VhostPermissionTable(
                             state.permissions.values(), state.topicPermissions.values());
             state.permissionsChanged = false;
+            measurePermissions();
         }
         if (state.userLimitsChanged) {
             userLimitView = copyUserLimits();
@@ -279,6 +285,26 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         }
         return new ImmutableTopologyView(
                 state.revision, vhostViews, state.queues.byId(), permissionView, userLimitView);
+    }
+
+    private void measurePermissions() {
+        permissionBytes.clear();
+        for (PermissionView each : state.permissions.values()) {
+            permissionBytes.add(
+                    NamespaceName.ofVhost(each.vhost()),
+                    TopologySizes.ofPermission(
+                            each.user(),
+                            each.vhost(),
+                            each.configure(),
+                            each.write(),
+                            each.read()));
+        }
+        for (TopicPermissionView each : state.topicPermissions.values()) {
+            permissionBytes.add(
+                    NamespaceName.ofVhost(each.vhost()),
+                    TopologySizes.ofPermission(
+                            each.user(), each.vhost(), each.exchange(), each.write(), each.read()));
+        }
     }
 
     private Map<String, Map<UserLimit, Long>> copyUserLimits() {

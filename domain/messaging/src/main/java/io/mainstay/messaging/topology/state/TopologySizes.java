@@ -5,10 +5,11 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 
-/// Estimates the heap of queues, exchanges and bindings on a node that leads the queues.
+/// Estimates the heap of queues, exchanges, bindings, policies and permissions on a node that leads the queues.
 public final class TopologySizes {
     /// Includes the queue's state machine, dispatcher and stats, but no message or consumer.
     private static final int QUEUE_BYTES = 3_400;
@@ -18,6 +19,14 @@ public final class TopologySizes {
 
     /// A node in the trie of a topic exchange.
     private static final int KEY_WORD_BYTES = 190;
+
+    private static final int POLICY_BYTES = 250;
+    private static final int PERMISSION_BYTES = 400;
+
+    /// A compiled regular expression.
+    private static final int PATTERN_BYTES = 400;
+
+    private static final int PATTERN_CHARACTER_BYTES = 16;
 
     private static final int TABLE_BYTES = 200;
     private static final int VALUE_BYTES = 80;
@@ -40,6 +49,21 @@ public final class TopologySizes {
                 + 3 * HeapSize.of(key)
                 + KEY_WORD_BYTES * key.chars().filter(each -> each == '.').count()
                 + of(arguments);
+    }
+
+    public static long ofPolicy(String name, String pattern, FieldTable definition) {
+        return POLICY_BYTES + HeapSize.of(name) + ofPattern(pattern) + of(definition);
+    }
+
+    public static long ofPermission(String user, String vhost, String... patterns) {
+        return PERMISSION_BYTES
+                + HeapSize.of(user)
+                + HeapSize.of(vhost)
+                + Arrays.stream(patterns).mapToLong(TopologySizes::ofPattern).sum();
+    }
+
+    private static long ofPattern(String pattern) {
+        return PATTERN_BYTES + (long) PATTERN_CHARACTER_BYTES * pattern.length();
     }
 
     private static long of(FieldTable table) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Stores the policies and operator policies of one virtual host by name, and applies them to its
 /// queues and exchanges.
@@ -22,6 +23,7 @@ final class VhostPolicies {
     private final TreeMap<String, PolicyView> operatorPolicies = new TreeMap<>();
     private PolicyMatcher userMatcher = PolicyMatcher.NONE;
     private PolicyMatcher operatorMatcher = PolicyMatcher.NONE;
+    private long heapBytes;
 
     Collection<PolicyView> userPolicies() {
         return userPolicies.values();
@@ -53,7 +55,20 @@ final class VhostPolicies {
         return operator ? operatorPolicies : userPolicies;
     }
 
+    long heapBytes() {
+        return heapBytes;
+    }
+
     private void compile() {
+        heapBytes =
+                Stream.concat(userPolicies().stream(), operatorPolicies().stream())
+                        .mapToLong(
+                                policy ->
+                                        TopologySizes.ofPolicy(
+                                                policy.name(),
+                                                policy.pattern(),
+                                                policy.definition()))
+                        .sum();
         userMatcher = PolicyMatcher.of(userPolicies.values());
         operatorMatcher = PolicyMatcher.of(operatorPolicies.values());
     }

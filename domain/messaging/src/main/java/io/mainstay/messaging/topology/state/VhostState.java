@@ -89,7 +89,7 @@ final class VhostState {
 
     /// Estimates the heap of the queues, exchanges and bindings.
     long heapBytes() {
-        return heapBytes;
+        return heapBytes + policies.heapBytes();
     }
 
     private static long sizeOf(@Nullable QueueView queue) {

@@ -3,6 +3,9 @@ package io.mainstay.rocketmq.pop.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.SmallMachine;
@@ -37,6 +40,9 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
 
     /// Above this total, each cursor still has room for one batch.
     static final int MAX_UNACKED = 100_000;
+
+    private static final int CURSOR_BYTES = 160;
+    private static final int UNACKED_BYTES = 112;
 
     public static final Query<PopMachine, CursorView.Request, CursorView> VIEW =
             new Query<>(MachineId.POP, 1, PopCodecs.REQUEST, PopCodecs.VIEW, PopMachine::view);
@@ -94,9 +100,23 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     }
 
     private final TreeMap<CursorKey, Cursor> cursors = new TreeMap<>();
+    private final NamespaceBytes heapBytes = new NamespaceBytes();
     private long lastVersion;
     private int totalUnacked;
     private volatile boolean hasCursors;
+
+    /// Returns the estimated heap. Any thread.
+    public NamespaceBytes heapBytes() {
+        return heapBytes;
+    }
+
+    private static long sizeOf(CursorKey key, @Nullable Cursor cursor) {
+        return cursor == null
+                ? 0
+                : CURSOR_BYTES
+                        + HeapSize.of(key.group())
+                        + (long) UNACKED_BYTES * cursor.unacked.size();
+    }
 
     @Override
     public MachineId id() {
@@ -113,6 +133,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     public Applied<PopReply> apply(long offset, long timeMs, PopCommand command) {
         Cursor cursor = cursors.get(command.key());
         int before = unackedOf(cursor);
+        long bytesBefore = sizeOf(command.key(), cursor);
         PopReply reply =
                 switch (command) {
                     case Seek seek -> PopReply.of(seek(cursor, seek, timeMs));
@@ -122,7 +143,11 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
                             PopReply.of(
                                     cursor == null ? Status.GONE : settle(cursor, settle, timeMs));
                 };
-        totalUnacked += unackedOf(cursors.get(command.key())) - before;
+        Cursor after = cursors.get(command.key());
+        totalUnacked += unackedOf(after) - before;
+        heapBytes.add(
+                QualifiedName.namespaceOf(command.key().group()),
+                sizeOf(command.key(), after) - bytesBefore);
         return Applied.of(reply);
     }
 
@@ -304,6 +329,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     protected void read(FieldReader in) {
         cursors.clear();
         totalUnacked = 0;
+        heapBytes.clear();
         lastVersion = in.number();
         while (in.hasMore()) {
             CursorKey key = PopCodecs.readKey(in);
@@ -320,6 +346,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
             }
             cursors.put(key, cursor);
             totalUnacked += cursor.unacked.size();
+            heapBytes.add(QualifiedName.namespaceOf(key.group()), sizeOf(key, cursor));
         }
     }
 }
