@@ -68,6 +68,9 @@ class LeaderQueueResourcesTest {
     void open() throws Exception {
         broker = new SingleNodeMessaging(directory, Duration.ofMinutes(30), this::gated);
         session = broker.messaging.openSession(eventLoop, "test");
+        for (int i = 0; i < SYNCS_UNTIL_SLOW; i++) {
+            broker.declare("sync" + i, true, Map.of());
+        }
     }
 
     @AfterEach
@@ -87,6 +90,9 @@ class LeaderQueueResourcesTest {
     /// Simulates a slow disk. On a fast disk the driver does small syncs inline, and everything
     /// waits for them.
     private static final long SYNC_MS = 5;
+
+    /// The driver learns from this many syncs that the disk is slow. The start alone may have fewer.
+    private static final int SYNCS_UNTIL_SLOW = 16;
 
     /// Wraps the journal so that syncs and reads block while the test holds their permit.
     private Journal gated(Journal real) {
