@@ -14,6 +14,7 @@ import java.util.Collection;
 ///     samples of the same source are comparable
 /// @param oldestCreatedMs of the open transactions; [Long#MAX_VALUE] if there is none
 /// @param openBytes the approximate heap size of the open transactions
+/// @param retainedBytes the heap of the ended transactions; 0 from 0.3.0, which ignores this field
 record GroupUsage(
         long source,
         long open,
@@ -25,7 +26,8 @@ record GroupUsage(
         long succeeded,
         long failed,
         long discrepancies,
-        LockUsage locks) {
+        LockUsage locks,
+        long retainedBytes) {
     /// @param chars the total length of the rows' names
     record LockUsage(long rows, long chars) {
         static final LockUsage NONE = new LockUsage(0, 0);
@@ -66,13 +68,17 @@ record GroupUsage(
                 group.view().succeededCount(),
                 group.view().failedCount(),
                 discrepancies,
-                locks);
+                locks,
+                group.retainedBytes());
     }
 
     private void write(FieldWriter out) {
         out.number(source).number(open).number(stalled).number(parked).number(oldestCreatedMs);
         out.number(openBytes).number(retained).number(succeeded).number(failed);
         out.number(discrepancies).number(locks.rows).number(locks.chars);
+        if (retainedBytes != 0) {
+            out.number(retainedBytes);
+        }
     }
 
     private static GroupUsage read(FieldReader in) {
@@ -87,6 +93,7 @@ record GroupUsage(
                 in.number(),
                 in.number(),
                 in.number(),
-                new LockUsage(in.number(), in.number()));
+                new LockUsage(in.number(), in.number()),
+                in.hasMore() ? in.number() : 0);
     }
 }

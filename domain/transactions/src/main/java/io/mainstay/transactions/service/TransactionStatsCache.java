@@ -124,7 +124,7 @@ final class TransactionStatsCache {
         return sample.lockBytes;
     }
 
-    /// Returns the estimated heap of the ended transactions at this node in the last sample.
+    /// Returns the estimated heap of the ended transactions in the last sample.
     long lastRetainedBytes() {
         return sample.retainedBytes;
     }
@@ -193,7 +193,7 @@ final class TransactionStatsCache {
                         sum(groups, each -> each.calls().withoutResultCount())),
                 sum(byGroup, GroupUsage::openBytes),
                 sum(byGroup, usage -> usage.locks().heapBytes()),
-                sum(groups, TransactionGroup::retainedBytes),
+                sum(byGroup, GroupUsage::retainedBytes),
                 byGroup);
     }
 
