@@ -222,7 +222,7 @@ record OffsetRequestHandler(
                     version >= SINCE_IMPLICIT_ADD
                             ? Errors.CONCURRENT_TRANSACTIONS
                             : Errors.COORDINATOR_NOT_AVAILABLE;
-            case NOT_COORDINATOR, UNAVAILABLE -> Errors.COORDINATOR_NOT_AVAILABLE;
+            case NOT_COORDINATOR, UNAVAILABLE, TOO_MANY_IDS -> Errors.COORDINATOR_NOT_AVAILABLE;
         };
     }
 

@@ -117,11 +117,22 @@ final class ConsumerHandle implements QueueConsumer {
                 };
         if (readsReplica) {
             dispatcher.streamReplicas().startConsumer(state.spec.offset(), this::subscribe, reject);
+        } else if (startsAtStreamTail()) {
+            // A deposed leader may lack messages that were confirmed before this subscription.
+            dispatcher
+                    .streamReplicas()
+                    .whenCaughtUp(() -> dispatcher.request(this::subscribe, reject), reject);
         } else if (resumeState == null) {
             dispatcher.request(this::subscribe, reject);
         } else {
             dispatcher.requestResume(this::subscribe, reject);
         }
+    }
+
+    private boolean startsAtStreamTail() {
+        return resumeState == null
+                && queue.type() == QueueView.Type.STREAM
+                && StreamReplicaManager.dependsOnTail(state.spec.offset());
     }
 
     private void subscribe() {
@@ -276,9 +287,11 @@ final class ConsumerHandle implements QueueConsumer {
 
     @Override
     public void cancel(Runnable done) {
-        if (readsReplica) {
+        if (readsReplica || startsAtStreamTail()) {
             // The subscription may not have started yet.
             cancelled = true;
+        }
+        if (readsReplica) {
             dispatcher.requestOnReplica(() -> remove(done), () -> execute(done));
             return;
         }

@@ -104,10 +104,18 @@ final class StreamReplicaManager {
             redirect.run();
             return;
         }
-        // These offsets do not depend on the latest message, so they work without a leader.
-        boolean independentOfTail =
-                from instanceof StreamOffset.First || from instanceof StreamOffset.At;
-        awaitCaughtUp(start, independentOfTail ? start : null, redirect, redirect);
+        // The other offsets also work without a leader.
+        awaitCaughtUp(start, dependsOnTail(from) ? null : start, redirect, redirect);
+    }
+
+    static boolean dependsOnTail(StreamOffset from) {
+        return !(from instanceof StreamOffset.First || from instanceof StreamOffset.At);
+    }
+
+    /// Runs `task` in an iteration once the replica has everything that is confirmed now, or else
+    /// `failed` on any thread. Any thread.
+    void whenCaughtUp(Runnable task, Runnable failed) {
+        awaitCaughtUp(task, null, failed, failed);
     }
 
     /// Returns the stream for a new consumer; `null` if it is deleted.
