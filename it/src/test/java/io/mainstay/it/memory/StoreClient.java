@@ -58,6 +58,8 @@ interface StoreClient extends AutoCloseable {
                     LOCKS,
                     QUEUES,
                     TOPICS,
+                    PRODUCERS,
+                    ACCESS,
                     ROUTES,
                     TRANSACTIONS,
                     ENDED_TRANSACTIONS,

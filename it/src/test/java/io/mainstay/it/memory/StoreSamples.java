@@ -139,6 +139,9 @@ final class StoreSamples {
         all.put(
                 "keys, huge stream entries",
                 () -> keys(20, i -> words("XADD", "k", "*", "f", text(i, HUGE_BYTES))));
+        all.put(
+                "keys, huge members",
+                () -> keys(20, i -> words("ZADD", "k", "1", text(i, HUGE_BYTES))));
         all.put("keys, long names", () -> keys(5_000, i -> words("SET", text(i, 1_000), "v")));
         for (int keys : new int[] {1, MANY}) {
             String shape = keys == 1 ? "keys, one large " : "keys, each a small ";

@@ -2,6 +2,7 @@ package io.mainstay.keyspace.view;
 
 import io.mainstay.keyspace.view.collection.Keyed;
 import io.mainstay.keyspace.view.collection.MemberMap;
+import io.mainstay.keyspace.view.collection.PackedBytes;
 
 /// A hash.
 public record HashValue(MemberMap<Field> fields) implements Value {
@@ -24,7 +25,7 @@ public record HashValue(MemberMap<Field> fields) implements Value {
 
         @Override
         public long usedBytes() {
-            return 80L + key().length + PackedBytes.length(packedValue);
+            return 80L + keyLength() + PackedBytes.length(packedValue);
         }
     }
 

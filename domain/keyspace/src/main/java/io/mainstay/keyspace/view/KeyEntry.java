@@ -14,7 +14,7 @@ public final class KeyEntry extends Keyed {
     private final long version;
 
     public KeyEntry(byte[] key, int hash, Value value, long deadlineMs, long version) {
-        super(key, hash);
+        super(key, hash, false);
         this.value =
                 value instanceof StringValue string && !string.isChunked() ? string.bytes() : value;
         this.deadlineMs = deadlineMs;

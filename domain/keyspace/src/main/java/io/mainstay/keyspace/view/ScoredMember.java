@@ -20,7 +20,7 @@ public final class ScoredMember extends Keyed implements Comparable<ScoredMember
 
     @Override
     public long usedBytes() {
-        return 76L + key().length;
+        return 76L + keyLength();
     }
 
     @Override

@@ -23,7 +23,7 @@ public record SetValue(MemberMap<Member> members, boolean isIntegerSet) implemen
 
         @Override
         public long usedBytes() {
-            return 60L + key().length;
+            return 60L + keyLength();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.view;
 
+import io.mainstay.keyspace.view.collection.PackedBytes;
 import io.mainstay.keyspace.view.collection.Weighted;
 
 import java.util.Arrays;

@@ -5,16 +5,25 @@ import java.util.Arrays;
 /// An element of a [HashTrie] or [MemberMap].
 public abstract class Keyed implements Weighted {
 
-    private final byte[] key;
+    private final Object packedKey;
     private final int hash;
 
     protected Keyed(byte[] key, int hash) {
-        this.key = key;
+        this(key, hash, true);
+    }
+
+    /// @param packs false if another structure shares the array
+    protected Keyed(byte[] key, int hash, boolean packs) {
+        this.packedKey = packs ? PackedBytes.pack(key) : key;
         this.hash = hash;
     }
 
     public final byte[] key() {
-        return key;
+        return PackedBytes.unpack(packedKey);
+    }
+
+    public final int keyLength() {
+        return PackedBytes.length(packedKey);
     }
 
     public final int hash() {
@@ -22,6 +31,6 @@ public abstract class Keyed implements Weighted {
     }
 
     final boolean hasKey(byte[] otherKey, int otherHash) {
-        return hash == otherHash && Arrays.equals(key, otherKey);
+        return hash == otherHash && Arrays.equals(key(), otherKey);
     }
 }

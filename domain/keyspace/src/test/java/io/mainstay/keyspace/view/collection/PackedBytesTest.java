@@ -1,6 +1,12 @@
-package io.mainstay.keyspace.view;
+package io.mainstay.keyspace.view.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.keyspace.view.Blob;
+import io.mainstay.keyspace.view.HashValue;
+import io.mainstay.keyspace.view.ScoredMember;
+import io.mainstay.keyspace.view.StreamEntry;
+import io.mainstay.keyspace.view.StreamId;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +33,10 @@ class PackedBytesTest {
         assertThat(blob.usedBytes()).isEqualTo(44L + length);
         assertThat(field.value()).isEqualTo(bytes);
         assertThat(field.usedBytes()).isEqualTo(81L + length);
+        var member = new ScoredMember(bytes, 7, 1);
+        assertThat(member.key()).isEqualTo(bytes);
+        assertThat(((Keyed) member).hasKey(bytes, 7)).isTrue();
+        assertThat(member.usedBytes()).isEqualTo(76L + length);
         assertThat(StreamEntry.of(new StreamId(1, 1), fields).fields()).isDeepEqualTo(fields);
     }
 }

@@ -1,4 +1,4 @@
-package io.mainstay.keyspace.view;
+package io.mainstay.keyspace.view.collection;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -6,16 +6,16 @@ import java.util.Arrays;
 /// Stores an element of a collection as one array, or as chunks if it is large. G1 gives a large
 /// array whole regions, which can double its heap. The packed form is an `Object`, so that a small
 /// element needs no wrapper.
-final class PackedBytes {
+public final class PackedBytes {
     /// Well below half of G1's smallest region.
     static final int CHUNK_BYTES = 32 << 10;
 
     /// Half of G1's smallest region, less an array's header.
-    static final int MAX_FLAT_BYTES = (512 << 10) - 64;
+    public static final int MAX_FLAT_BYTES = (512 << 10) - 64;
 
     private PackedBytes() {}
 
-    static Object pack(byte[] bytes) {
+    public static Object pack(byte[] bytes) {
         if (bytes.length <= MAX_FLAT_BYTES) {
             return bytes;
         }
@@ -28,7 +28,7 @@ final class PackedBytes {
     }
 
     /// Copies a large element.
-    static byte[] unpack(Object packed) {
+    public static byte[] unpack(Object packed) {
         if (packed instanceof byte[] flat) {
             return flat;
         }
@@ -39,7 +39,7 @@ final class PackedBytes {
         return joined.array();
     }
 
-    static int length(Object packed) {
+    public static int length(Object packed) {
         if (packed instanceof byte[] flat) {
             return flat.length;
         }
