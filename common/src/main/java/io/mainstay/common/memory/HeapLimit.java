@@ -14,6 +14,13 @@ public enum HeapLimit {
             Unit.BYTES,
             new Share(32, 8 << 20, Long.MAX_VALUE),
             "Appends to topics that one protocol has in flight"),
+    /// The stock gRPC client takes at most 10 MiB.
+    NACOS_INSTANCE_LIST(
+            Unit.BYTES, new Share(32, 10 << 20, 1 << 30), "The instance list of one Nacos service"),
+    ZNODE_RESPONSE(
+            Unit.BYTES,
+            new Share(16, 40 << 20, 1 << 30),
+            "The response to one getChildren or multiRead"),
     LARGE_BATCHES(Unit.BYTES, Share.of(8), "Large requests in each queue of appends"),
     TOPIC_RECORD(Unit.BYTES, Share.of(8), "A snappy block, or a record outside Kafka's protocol"),
     /// A page of large records takes about 24 MiB until it is written.

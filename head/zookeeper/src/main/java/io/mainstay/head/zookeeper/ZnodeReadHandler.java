@@ -1,5 +1,6 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
@@ -30,9 +31,9 @@ final class ZnodeReadHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeReadHandler.class);
 
-    /// Max size of a multi-read response, above the largest znode. A small request can name one
-    /// znode thousands of times.
-    private static final int MAX_MULTI_READ_BYTES = 40 << 20;
+    /// Max size of a response, above the largest znode. A small request can name one znode thousands
+    /// of times, or one with very many children.
+    private static final int MAX_RESPONSE_BYTES = HeapLimit.ZNODE_RESPONSE.intValue();
 
     private final Supplier<WatchManager> watches;
     private final ZnodeWatcher watcher;
@@ -57,7 +58,13 @@ final class ZnodeReadHandler {
     }
 
     /// A read of one znode: the required permissions and the encoder of its result.
-    private record ReadOperation(int permissions, Consumer<JuteWriter> encoder) {}
+    ///
+    /// @param listBytes the size of a list of children
+    private record ReadOperation(int permissions, long listBytes, Consumer<JuteWriter> encoder) {
+        ReadOperation(int permissions, Consumer<JuteWriter> encoder) {
+            this(permissions, 0, encoder);
+        }
+    }
 
     /// Decodes a read request and returns a supplier that executes it. Returns `null` if `type` is
     /// not a read.
@@ -99,13 +106,27 @@ final class ZnodeReadHandler {
             return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_NODE);
         }
         ReadOperation operation = operation(type, path, node, tree);
-        return allows(node, operation.permissions)
-                ? replies.success(xid, tree.zxid(), out -> encode(out, path, operation))
-                : replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_AUTH);
+        if (!allows(node, operation.permissions)) {
+            return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_AUTH);
+        }
+        return operation.listBytes > MAX_RESPONSE_BYTES
+                ? rejectLarge(xid, tree, "getChildren", path)
+                : replies.success(xid, tree.zxid(), out -> encode(out, path, operation));
+    }
+
+    private ByteBuf rejectLarge(int xid, ZnodeTree tree, String request, String target) {
+        LOG.warn(
+                "Rejected {} from {} for {}: the response exceeds {} bytes",
+                request,
+                watcher,
+                target,
+                MAX_RESPONSE_BYTES);
+        return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS);
     }
 
     private void encode(JuteWriter out, String path, ReadOperation operation) {
         int start = out.bytesWritten();
+        out.reserve((int) operation.listBytes);
         operation.encoder.accept(out);
         traffic.onRead(path, out.bytesWritten() - start);
     }
@@ -120,10 +141,15 @@ final class ZnodeReadHandler {
             case OpCode.GET_DATA ->
                     new ReadOperation(Acl.READ, out -> out.writeData(node).writeStat(node));
             case OpCode.GET_CHILDREN ->
-                    new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()));
+                    new ReadOperation(
+                            Acl.READ,
+                            JuteWriter.bytesOf(node.children()),
+                            out -> out.writeChildNames(node.children()));
             case OpCode.GET_CHILDREN_2 ->
                     new ReadOperation(
-                            Acl.READ, out -> out.writeChildNames(node.children()).writeStat(node));
+                            Acl.READ,
+                            JuteWriter.bytesOf(node.children()),
+                            out -> out.writeChildNames(node.children()).writeStat(node));
             case OpCode.GET_ACL ->
                     new ReadOperation(
                             Acl.READ | Acl.ADMIN,
@@ -179,38 +205,41 @@ final class ZnodeReadHandler {
 
     private ByteBuf respond(int xid, List<MultiReadOp> ops) {
         ZnodeTree tree = watches.get().tree();
+        boolean[] fits = {true};
         ByteBuf response =
                 replies.success(
                         xid,
                         tree.zxid(),
                         out -> {
                             for (MultiReadOp op : ops) {
-                                if (out.bytesWritten() <= MAX_MULTI_READ_BYTES) {
-                                    respond(out, op, tree);
-                                }
+                                fits[0] =
+                                        fits[0]
+                                                && respond(out, op, tree)
+                                                && out.bytesWritten() <= MAX_RESPONSE_BYTES;
                             }
                             out.writeInt(-1).writeBool(true).writeInt(-1);
                         });
-        if (response.readableBytes() <= MAX_MULTI_READ_BYTES) {
+        if (fits[0]) {
             return response;
         }
         response.release();
-        LOG.warn(
-                "Rejected multiRead from {} for {} znodes: the response exceeds {} bytes",
-                watcher,
-                ops.size(),
-                MAX_MULTI_READ_BYTES);
-        return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS);
+        return rejectLarge(xid, tree, "multiRead", ops.size() + " znodes");
     }
 
-    private void respond(JuteWriter out, MultiReadOp op, ZnodeTree tree) {
+    /// Returns false if a list of children would exceed the limit.
+    private boolean respond(JuteWriter out, MultiReadOp op, ZnodeTree tree) {
         Znode node = tree.find(op.path);
         if (node == null || !allows(node, Acl.READ)) {
             int error = node == null ? ZooKeeperErrorCode.NO_NODE : ZooKeeperErrorCode.NO_AUTH;
             out.writeInt(OpCode.ERROR).writeBool(false).writeInt(error).writeInt(error);
-        } else {
-            out.writeInt(op.type).writeBool(false).writeInt(0);
-            encode(out, op.path, operation(op.type, op.path, node, tree));
+            return true;
         }
+        ReadOperation operation = operation(op.type, op.path, node, tree);
+        if (out.bytesWritten() + operation.listBytes > MAX_RESPONSE_BYTES) {
+            return false;
+        }
+        out.writeInt(op.type).writeBool(false).writeInt(0);
+        encode(out, op.path, operation);
+        return true;
     }
 }

@@ -70,6 +70,18 @@ public final class JuteWriter {
         return this;
     }
 
+    /// Returns the size of [#writeChildNames].
+    public static long bytesOf(ZnodeChildren children) {
+        long[] bytes = {Integer.BYTES};
+        children.forEach(child -> bytes[0] += Integer.BYTES + ByteBufUtil.utf8Bytes(child.name()));
+        return bytes[0];
+    }
+
+    /// Grows the buffer once, instead of copying it every 4 MiB.
+    public void reserve(int bytes) {
+        out.ensureWritable(bytes);
+    }
+
     public JuteWriter writeChildNames(ZnodeChildren children) {
         writeInt(children.size());
         children.forEach(child -> writeString(child.name()));
