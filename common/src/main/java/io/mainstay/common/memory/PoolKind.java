@@ -81,6 +81,7 @@ public enum PoolKind {
     REDIS_MESSAGES("redis-messages", Branch.BUFFERS, 8, "Messages on their way to subscribers"),
     DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
     EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
+    HTTP_STREAMS("http-streams", Branch.BUFFERS, 8, "Other HTTP responses that are sent in chunks"),
     HTTP_HEADERS("http-headers", Branch.BUFFERS, 16, "Headers of incomplete HTTP requests"),
     HTTP_BODIES("http-bodies", Branch.BUFFERS, 8, "Bodies of incomplete HTTP requests"),
     HTTP_PIPELINED("http-pipelined", Branch.BUFFERS, 8, "Pipelined HTTP requests"),

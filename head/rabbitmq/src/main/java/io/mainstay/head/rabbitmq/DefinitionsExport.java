@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.common.MappedList;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
@@ -77,34 +78,36 @@ final class DefinitionsExport {
             Map<String, @Nullable Object> all, Collection<VhostView> vhosts, boolean withVhost) {
         Set<String> hidden = withVhost ? Set.of() : Set.of("vhost");
         List<Map<String, @Nullable Object>> policies = new ArrayList<>();
-        List<Map<String, @Nullable Object>> queues = new ArrayList<>();
-        List<Map<String, @Nullable Object>> exchanges = new ArrayList<>();
-        List<Map<String, @Nullable Object>> bindings = new ArrayList<>();
+        List<QueueView> queues = new ArrayList<>();
+        List<ExchangeView> exchanges = new ArrayList<>();
+        List<BindingView> bindings = new ArrayList<>();
         for (VhostView vhost : vhosts) {
             vhost.policies().stream()
                     .filter(policy -> !policy.operator())
                     .forEach(
                             policy ->
                                     policies.add(without(RabbitJsonViews.policy(policy), hidden)));
-            vhost.queues().stream()
-                    .filter(DefinitionsExport::isExported)
-                    .forEach(queue -> queues.add(without(queue(queue), hidden)));
+            vhost.queues().stream().filter(DefinitionsExport::isExported).forEach(queues::add);
             vhost.exchanges().stream()
                     .filter(DefinitionsExport::isUserDefined)
-                    .forEach(exchange -> exchanges.add(without(exchange(exchange), hidden)));
-            for (BindingView binding : vhost.bindings()) {
-                if (isExported(vhost, binding)) {
-                    Map<String, @Nullable Object> fields = RabbitJsonViews.binding(binding);
-                    fields.remove("properties_key");
-                    fields.put("arguments", FieldTableJson.toDefinitionsJson(binding.arguments()));
-                    bindings.add(without(fields, hidden));
-                }
-            }
+                    .forEach(exchanges::add);
+            vhost.bindings().stream()
+                    .filter(binding -> isExported(vhost, binding))
+                    .forEach(bindings::add);
         }
         all.put("policies", policies);
-        all.put("queues", queues);
-        all.put("exchanges", exchanges);
-        all.put("bindings", bindings);
+        all.put("queues", MappedList.of(queues, queue -> without(queue(queue), hidden)));
+        all.put(
+                "exchanges",
+                MappedList.of(exchanges, exchange -> without(exchange(exchange), hidden)));
+        all.put("bindings", MappedList.of(bindings, binding -> without(binding(binding), hidden)));
+    }
+
+    private static Map<String, @Nullable Object> binding(BindingView binding) {
+        Map<String, @Nullable Object> fields = RabbitJsonViews.binding(binding);
+        fields.remove("properties_key");
+        fields.put("arguments", FieldTableJson.toDefinitionsJson(binding.arguments()));
+        return fields;
     }
 
     private static Map<String, @Nullable Object> without(

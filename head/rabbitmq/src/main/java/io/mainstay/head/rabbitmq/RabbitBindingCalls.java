@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.common.MappedList;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -68,18 +69,16 @@ final class RabbitBindingCalls {
     }
 
     static List<Map<String, @Nullable Object>> toJson(List<BindingView> bindings) {
-        return bindings.stream().map(RabbitJsonViews::binding).toList();
+        return MappedList.of(bindings, RabbitJsonViews::binding);
     }
 
     private static void list(RabbitRequest request) throws ManagementApiException {
-        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        List<BindingView> items = new ArrayList<>();
         for (VhostView vhost : request.requestedVhosts()) {
-            for (QueueView queue : vhost.queues()) {
-                items.add(RabbitJsonViews.binding(RabbitJsonViews.defaultBinding(queue)));
-            }
-            items.addAll(toJson(vhost.bindings()));
+            vhost.queues().forEach(queue -> items.add(RabbitJsonViews.defaultBinding(queue)));
+            items.addAll(vhost.bindings());
         }
-        request.respondList(items);
+        request.respondList(toJson(items));
     }
 
     /// The source must exist. A missing destination gives an empty list, as in RabbitMQ.

@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.common.MappedList;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
@@ -64,12 +65,10 @@ final class RabbitExchangeCalls {
 
     private static void list(RabbitRequest request) throws ManagementApiException {
         ManagementServices services = request.services();
-        List<Map<String, @Nullable Object>> items = new ArrayList<>();
-        for (VhostView vhost : request.requestedVhosts()) {
-            vhost.exchanges()
-                    .forEach(exchange -> items.add(RabbitJsonViews.exchange(exchange, services)));
-        }
-        request.respondList(items);
+        List<ExchangeView> items = new ArrayList<>();
+        request.requestedVhosts().forEach(vhost -> items.addAll(vhost.exchanges()));
+        request.respondList(
+                MappedList.of(items, exchange -> RabbitJsonViews.exchange(exchange, services)));
     }
 
     private static void show(RabbitRequest request) throws ManagementApiException {

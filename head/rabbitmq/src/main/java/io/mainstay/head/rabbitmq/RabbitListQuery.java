@@ -1,5 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.common.MappedList;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 
 /// Applies the query parameters that every list endpoint accepts: `sort`, `sort_reverse`,
 /// `columns`, and with `page` also `page_size`, `name` and `use_regex`. Column names may be nested
@@ -100,11 +103,11 @@ final class RabbitListQuery {
     static List<Map<String, @Nullable Object>> matchingNames(
             List<Map<String, @Nullable Object>> items, Predicate<String> filter)
             throws ManagementApiException {
-        List<Map<String, @Nullable Object>> matches = new ArrayList<>();
+        List<Integer> matches = new ArrayList<>();
         try {
-            for (Map<String, @Nullable Object> item : items) {
-                if (filter.test(String.valueOf(item.get("name")))) {
-                    matches.add(item);
+            for (int i = 0; i < items.size(); i++) {
+                if (filter.test(String.valueOf(items.get(i).get("name")))) {
+                    matches.add(i);
                 }
             }
         } catch (ReadLimitedCharSequence.BudgetExceededException e) {
@@ -115,7 +118,7 @@ final class RabbitListQuery {
             throw ManagementApiException.badRequest(
                     "The regular expression is nested too deeply to match");
         }
-        return matches;
+        return MappedList.of(matches, items::get);
     }
 
     static Predicate<String> compileFilter(String name) throws ManagementApiException {
@@ -144,11 +147,14 @@ final class RabbitListQuery {
             return items;
         }
         String[] path = by.split("\\.");
-        Comparator<Map<String, @Nullable Object>> order =
-                Comparator.comparing(item -> valueAt(item, path), RabbitListQuery::compare);
-        List<Map<String, @Nullable Object>> sorted = new ArrayList<>(items);
-        sorted.sort("true".equals(query.get("sort_reverse")) ? order.reversed() : order);
-        return sorted;
+        Object[] keys = items.stream().map(item -> valueAt(item, path)).toArray();
+        Comparator<Integer> order = (left, right) -> compare(keys[left], keys[right]);
+        List<Integer> sorted =
+                IntStream.range(0, keys.length)
+                        .boxed()
+                        .sorted("true".equals(query.get("sort_reverse")) ? order.reversed() : order)
+                        .toList();
+        return MappedList.of(sorted, items::get);
     }
 
     private static Object valueAt(Map<String, @Nullable Object> item, String[] path) {
@@ -173,7 +179,7 @@ final class RabbitListQuery {
             return items;
         }
         String[] columns = requested.split(",");
-        return items.stream().map(item -> project(item, columns)).toList();
+        return MappedList.of(items, item -> project(item, columns));
     }
 
     private static Map<String, @Nullable Object> project(

@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.common.MappedList;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueView;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Handles `/api/queues`.
 final class RabbitQueueCalls {
@@ -53,13 +55,13 @@ final class RabbitQueueCalls {
     }
 
     private static void list(RabbitRequest request) throws ManagementApiException {
-        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        List<Supplier<Map<String, @Nullable Object>>> items = new ArrayList<>();
         for (VhostView vhost : request.requestedVhosts()) {
             for (QueueView queue : vhost.queues()) {
-                items.add(RabbitQueueJson.of(queue, vhost, request.services()));
+                items.add(() -> RabbitQueueJson.of(queue, vhost, request.services()));
             }
         }
-        request.respondList(items);
+        request.respondList(MappedList.of(items, Supplier::get));
     }
 
     /// Returns the queue named in the path.

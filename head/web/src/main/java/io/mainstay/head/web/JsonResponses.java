@@ -1,6 +1,5 @@
 package io.mainstay.head.web;
 
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 
@@ -18,11 +17,13 @@ public final class JsonResponses {
     ///
     /// @param value strings, numbers, booleans, records, and maps and lists of them
     public static void send(HttpServerRequest request, int status, Object value) {
-        sendEncoded(request, status, toJson(value));
+        send(request, status, MAPPER, value);
     }
 
-    /// Like [#send], for a body that is already JSON.
-    public static void sendEncoded(HttpServerRequest request, int status, String json) {
+    /// Like the other `send`, with the caller's JSON settings. The value must not change afterwards;
+    /// see [ResponseStreams].
+    public static void send(
+            HttpServerRequest request, int status, JsonMapper mapper, Object value) {
         HttpServerResponse response = request.response();
         if (response.ended() || response.closed()) {
             return;
@@ -32,7 +33,7 @@ public final class JsonResponses {
                 .putHeader("Cache-Control", "no-store")
                 .putHeader("X-Content-Type-Options", "nosniff")
                 .putHeader("Content-Security-Policy", "default-src 'none'");
-        HttpResponses.end(request, Buffer.buffer(json));
+        ResponseStreams.send(request, out -> mapper.writeValue(out, value));
     }
 
     public static String toJson(Object value) {

@@ -285,9 +285,10 @@ public final class WebServer implements AutoCloseable {
 
         @Override
         public void start(Promise<Void> started) {
+            var streams = new ResponseStreams(vertx, config.traffic().pool(PoolKind.HTTP_STREAMS));
             HttpServer server =
                     vertx.createHttpServer(options)
-                            .connectionHandler(this::onConnected)
+                            .connectionHandler(connection -> onConnected(connection, streams))
                             .invalidRequestHandler(WebServer::onInvalidRequest)
                             .requestHandler(
                                     request -> UnreadResponseGuard.whenWritable(request, handler));
@@ -298,13 +299,14 @@ public final class WebServer implements AutoCloseable {
         }
 
         /// Runs before the connection's first byte is read.
-        private void onConnected(HttpConnection connection) {
+        private void onConnected(HttpConnection connection, ResponseStreams streams) {
             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
             ChannelPipeline pipeline = context.pipeline();
             ProtocolTraffic traffic = config.traffic();
             context.channel()
                     .attr(RequestBodyReader.MEMORY)
                     .set(traffic.pool(PoolKind.HTTP_BODIES));
+            context.channel().attr(ResponseStreams.OF_CHANNEL).set(streams);
             PipelinedRequestGuard requests =
                     new PipelinedRequestGuard(traffic.pool(PoolKind.HTTP_PIPELINED));
             LimitedConnection limited = new LimitedConnection(context, requests);

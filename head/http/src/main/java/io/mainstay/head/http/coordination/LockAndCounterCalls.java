@@ -300,7 +300,9 @@ final class LockAndCounterCalls {
             case BAD_REQUEST ->
                     "invalid lock request: names must have 1 to %d characters, data at most %d, and permits must be 0 to 'of'"
                             .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
-            case TOO_MANY, QUOTA_EXCEEDED -> "too many locks, or too many requests for this lock";
+            case TOO_MANY ->
+                    "too many locks for their limit or their share of memory.state-bytes (see 'mainstay status'), or too many requests for this lock";
+            case QUOTA_EXCEEDED -> "too many locks, or too many requests for this lock";
             case UNAVAILABLE ->
                     "the node is temporarily unavailable for writes: nothing was changed";
             case UNKNOWN -> "the outcome is unknown: retry the same request to find out";

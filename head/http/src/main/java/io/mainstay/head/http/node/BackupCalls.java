@@ -7,6 +7,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.head.web.BlockingResponseStream;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class BackupCalls {
             request.respondError(503, "backup", "backups are not available on this node", "");
             return;
         }
-        BlockingResponseStream stream = new BlockingResponseStream(request.http().response());
+        BlockingResponseStream stream = new BlockingResponseStream(request.http(), () -> false);
         service.write(
                 stream,
                 request.queryFlag("allow-partial"),

@@ -26,7 +26,7 @@ public final class AdminJson {
     private AdminJson() {}
 
     static void send(HttpServerRequest request, int status, Record body) {
-        JsonResponses.sendEncoded(request, status, serialize(body));
+        JsonResponses.send(request, status, MAPPER, body);
     }
 
     public static String serialize(Record value) {

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.common.MappedList;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -69,7 +71,11 @@ public record ListPager<T, J extends Record>(
         List<T> found = sorted(request, filterByName(request, all));
         if (request.query("page", "").isEmpty()) {
             return new Page<>(
-                    null, null, null, null, found.stream().limit(limit).map(toJson).toList());
+                    null,
+                    null,
+                    null,
+                    null,
+                    MappedList.of(found.subList(0, Math.min(limit, found.size())), toJson));
         }
         int size = request.query("pageSize", DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE);
         int pages = Math.max(1, (found.size() + size - 1) / size);

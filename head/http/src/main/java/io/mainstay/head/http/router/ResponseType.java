@@ -31,6 +31,7 @@ public record ResponseType(
 
     boolean matches(Record body) {
         return records.contains(body.getClass())
-                && (item == null || ((Page<?>) body).items().stream().allMatch(item::isInstance));
+                && (item == null
+                        || ((Page<?>) body).items().stream().limit(1).allMatch(item::isInstance));
     }
 }

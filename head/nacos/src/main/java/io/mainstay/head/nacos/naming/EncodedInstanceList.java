@@ -1,7 +1,10 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.memory.HeapLimit;
+import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosJson;
 import io.mainstay.head.nacos.wire.NacosMessage;
+import io.mainstay.head.web.LimitedOutput;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +22,13 @@ final class EncodedInstanceList {
 
     private static final int GRPC_CACHE_MS = 10_000;
 
+    private static final int MAX_BYTES = HeapLimit.NACOS_INSTANCE_LIST.intValue();
+
     private final InstanceQuery query;
+
+    /// Empty if the list is too large.
     private final String hosts;
+
     private final boolean isProtected;
     private final long timeMs;
     private volatile @Nullable NacosMessage push;
@@ -55,9 +63,19 @@ final class EncodedInstanceList {
                         .filter(instance -> instance.healthy() || !query.healthyOnly())
                         .toList();
         byte[] hosts =
-                NacosJson.value(json -> NacosInstance.writeAll(json, query.service(), listed));
+                LimitedOutput.encode(
+                        MAX_BYTES,
+                        out ->
+                                NacosJson.write(
+                                        json ->
+                                                NacosInstance.writeAll(
+                                                        json, query.service(), listed),
+                                        out));
         return new EncodedInstanceList(
-                query, new String(hosts, StandardCharsets.UTF_8), isProtected, timeMs);
+                query,
+                hosts == null ? "" : new String(hosts, StandardCharsets.UTF_8),
+                isProtected,
+                timeMs);
     }
 
     EncodedInstanceList at(long newTimeMs) {
@@ -75,6 +93,21 @@ final class EncodedInstanceList {
 
     boolean isEmpty() {
         return hosts.equals("[]");
+    }
+
+    boolean isTooLarge() {
+        return hosts.isEmpty();
+    }
+
+    /// Returns this list, or throws the error for the client.
+    EncodedInstanceList requireSendable() {
+        if (isTooLarge()) {
+            throw new NacosException(
+                    NacosException.Kind.LIMIT,
+                    "The instances of service '%s' take more than %,d bytes: shorten their metadata, or give the node a larger heap"
+                            .formatted(query.service().grouped(), MAX_BYTES));
+        }
+        return this;
     }
 
     NacosMessage push() {

@@ -45,9 +45,10 @@ final class InstanceListCache {
         EncodedInstanceList list = slot.current();
         if (barrier.isCurrent(
                 slot.name, list.isEmpty() ? Duration.ZERO : NacosServiceCatalog.MAX_LAG)) {
-            done.accept(slot.current());
+            done.accept(slot.current().requireSendable());
         } else {
-            catalog.whenCurrent(call, query.service(), () -> done.accept(current(query)));
+            catalog.whenCurrent(
+                    call, query.service(), () -> done.accept(current(query).requireSendable()));
         }
     }
 

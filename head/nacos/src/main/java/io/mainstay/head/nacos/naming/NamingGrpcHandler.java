@@ -133,11 +133,11 @@ record NamingGrpcHandler(
                 () -> {
                     EncodedInstanceList list = lists.current(query);
                     if (isSubscribing) {
-                        clients.of(call).subscribe(query, list);
+                        clients.of(call).subscribe(query, list.requireSendable());
                     } else {
                         clients.of(call).unsubscribe(query);
                     }
-                    call.respond(list::writeGrpc);
+                    call.respond(list.isTooLarge() ? _ -> {} : list::writeGrpc);
                 });
     }
 

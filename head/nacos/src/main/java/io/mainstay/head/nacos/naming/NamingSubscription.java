@@ -2,6 +2,7 @@ package io.mainstay.head.nacos.naming;
 
 import io.mainstay.head.nacos.transport.NacosConnection;
 import io.mainstay.head.nacos.wire.NacosException;
+import io.mainstay.head.nacos.wire.NacosMessage;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.push.InstanceSelector;
 import io.mainstay.registry.push.PushEngine;
@@ -53,15 +54,21 @@ final class NamingSubscription implements PushSubscriber {
     @Override
     public int push(ServiceDelta delta) {
         // Encodes the list here, off the event loops.
-        int bytes = lists.current(query).push().size();
+        int bytes = message() instanceof NacosMessage message ? message.size() : 0;
         connection.execute(this::send);
         return bytes;
     }
 
     void send() {
         if (subscription != null) {
-            connection.push(query, () -> subscription == null ? null : lists.current(query).push());
+            connection.push(query, () -> subscription == null ? null : message());
         }
+    }
+
+    /// Returns null for a list that is too large, whose error the client gets with its next query.
+    private @Nullable NacosMessage message() {
+        EncodedInstanceList list = lists.current(query);
+        return list.isTooLarge() ? null : list.push();
     }
 
     void close() {

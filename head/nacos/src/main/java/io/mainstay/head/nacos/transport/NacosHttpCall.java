@@ -7,6 +7,7 @@ import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosJson;
 import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.ResponseStreams;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -105,6 +106,13 @@ public final class NacosHttpCall extends NacosCall {
         respond(JSON, body);
     }
 
+    /// @param body may run a second time, on another thread; see [ResponseStreams]
+    private void json(NacosJson.Writer body) {
+        if (begin(request, 200, JSON)) {
+            ResponseStreams.send(request, out -> NacosJson.write(body, out));
+        }
+    }
+
     public void respond(String contentType, byte[] body) {
         send(request, 200, contentType, body);
     }
@@ -122,7 +130,7 @@ public final class NacosHttpCall extends NacosCall {
     /// Responds with a value: bare in v1, otherwise in the envelope.
     public void value(NacosJson.Writer data) {
         if (version() == 1) {
-            json(NacosJson.value(data));
+            json(data);
         } else {
             result(data);
         }
@@ -142,15 +150,17 @@ public final class NacosHttpCall extends NacosCall {
                     request,
                     status,
                     JSON,
-                    envelope(
-                            error.code(),
-                            error.kind().summary(),
-                            out -> out.writeString(error.getMessage())));
+                    NacosJson.value(
+                            envelope(
+                                    error.code(),
+                                    error.kind().summary(),
+                                    out -> out.writeString(error.getMessage()))));
         }
     }
 
-    private static byte[] envelope(int code, @Nullable String message, NacosJson.Writer data) {
-        return NacosJson.object(
+    private static NacosJson.Writer envelope(
+            int code, @Nullable String message, NacosJson.Writer data) {
+        return NacosJson.objectOf(
                 out -> {
                     out.writeNumberProperty("code", code);
                     out.writeStringProperty("message", message);
@@ -160,12 +170,20 @@ public final class NacosHttpCall extends NacosCall {
 
     private static void send(
             HttpServerRequest request, int status, String contentType, byte[] body) {
-        HttpServerResponse response = request.response();
-        if (!response.ended() && !response.closed()) {
-            response.setStatusCode(status)
-                    .putHeader("Content-Type", contentType)
-                    .putHeader("X-Content-Type-Options", "nosniff");
+        if (begin(request, status, contentType)) {
             HttpResponses.end(request, Buffer.buffer(body));
         }
+    }
+
+    /// Returns false if the call has ended.
+    private static boolean begin(HttpServerRequest request, int status, String contentType) {
+        HttpServerResponse response = request.response();
+        if (response.ended() || response.closed()) {
+            return false;
+        }
+        response.setStatusCode(status)
+                .putHeader("Content-Type", contentType)
+                .putHeader("X-Content-Type-Options", "nosniff");
+        return true;
     }
 }

@@ -7,6 +7,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.JsonRecyclerPools;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 
@@ -36,10 +37,14 @@ public final class NacosJson {
 
     public static byte[] value(Writer value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(value, bytes);
+        return bytes.toByteArray();
+    }
+
+    public static void write(Writer value, OutputStream bytes) {
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             value.write(out);
         }
-        return bytes.toByteArray();
     }
 
     public static byte[] object(Writer fields) {

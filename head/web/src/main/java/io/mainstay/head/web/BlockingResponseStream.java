@@ -1,34 +1,42 @@
-package io.mainstay.head.http.node;
+package io.mainstay.head.web;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/// Streams a large HTTP response from a thread that may block. Writes block for up to 60 s while
-/// the client is not reading, so little data is buffered.
+/// Streams a large HTTP response from a thread that may block. Writes block while the client is not
+/// reading, so little data is buffered. A client that reads nothing for 60 s is disconnected, or for
+/// 10 s while others wait.
 ///
 /// Created and [ended][#end] on the connection's event loop; written by one other thread.
-final class BlockingResponseStream extends OutputStream {
+public final class BlockingResponseStream extends OutputStream {
 
-    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
     private static final int MAX_CHUNKS_IN_FLIGHT = 4;
-    private static final long WRITE_TIMEOUT_SECONDS = 60;
+    private static final long STALL_SECONDS = 10;
+    private static final int MAX_STALLS = 6;
 
+    private final HttpServerRequest request;
     private final HttpServerResponse response;
+    private final BooleanSupplier othersWait;
     private final Context loop = Vertx.currentContext();
     private final Semaphore permits = new Semaphore(MAX_CHUNKS_IN_FLIGHT);
     private Buffer chunk = Buffer.buffer(CHUNK_BYTES);
     private volatile boolean started;
     private volatile boolean aborted;
 
-    BlockingResponseStream(HttpServerResponse response) {
-        this.response = response;
+    public BlockingResponseStream(HttpServerRequest request, BooleanSupplier othersWait) {
+        this.request = request;
+        this.response = request.response();
+        this.othersWait = othersWait;
         response.closeHandler(ignored -> abort());
         response.exceptionHandler(ignored -> abort());
     }
@@ -40,8 +48,12 @@ final class BlockingResponseStream extends OutputStream {
     }
 
     /// Returns whether any data has been sent to the client.
-    boolean hasStarted() {
+    public boolean hasStarted() {
         return started;
+    }
+
+    boolean isAborted() {
+        return aborted;
     }
 
     @Override
@@ -64,16 +76,20 @@ final class BlockingResponseStream extends OutputStream {
 
     private void send() throws IOException {
         try {
-            if (!permits.tryAcquire(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                aborted = true;
-                loop.runOnContext(ignored -> response.reset());
+            for (int stalls = 1;
+                    !aborted && !permits.tryAcquire(STALL_SECONDS, TimeUnit.SECONDS);
+                    stalls++) {
+                if (stalls == MAX_STALLS || othersWait.getAsBoolean()) {
+                    aborted = true;
+                    HttpResponses.abort(request);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             aborted = true;
         }
         if (aborted) {
-            throw new IOException("the client disconnected or stopped reading the backup");
+            throw new IOException("the client disconnected or stopped reading");
         }
         started = true;
         Buffer full = chunk;
@@ -88,14 +104,16 @@ final class BlockingResponseStream extends OutputStream {
     private void writeHeaders() {
         if (!response.headWritten()) {
             response.setChunked(true)
-                    .putHeader("Content-Type", "application/octet-stream")
                     .putHeader("Cache-Control", "no-store")
                     .putHeader("X-Content-Type-Options", "nosniff");
+            if (!response.headers().contains("Content-Type")) {
+                response.putHeader("Content-Type", "application/octet-stream");
+            }
         }
     }
 
     /// Sends the last chunk. Call after the writer thread has finished.
-    void end() {
+    public void end() {
         if (!aborted) {
             writeHeaders();
             response.end(chunk);
@@ -105,7 +123,7 @@ final class BlockingResponseStream extends OutputStream {
     /// Sends the remaining bytes, which may describe the failure, and then resets the response. The
     /// status 200 is already sent, so only an incomplete response makes an HTTP client fail. Call
     /// after the writer thread has finished.
-    void fail() {
+    public void fail() {
         if (aborted) {
             response.reset();
         } else {
