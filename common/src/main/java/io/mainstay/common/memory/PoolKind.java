@@ -41,6 +41,11 @@ public enum PoolKind {
             16,
             "Deliveries in transit for which another node has reserved memory"),
     QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
+    MQTT_DELIVERIES(
+            "mqtt-deliveries",
+            Branch.BUFFERS,
+            8,
+            "Unsent deliveries above 64 KiB of MQTT, which wait for the acks of earlier ones"),
     MQTT_FANOUT(
             "mqtt-fanout",
             Branch.BUFFERS,
@@ -112,7 +117,7 @@ public enum PoolKind {
             "queue-deliveries",
             Branch.DIRECT,
             4,
-            "Unsent deliveries above 64 KiB of AMQP, OpenWire, STOMP and MQTT"),
+            "Unsent deliveries above 64 KiB of AMQP, OpenWire and STOMP"),
     AMQP_TRANSACTIONS(
             "amqp-transactions",
             Branch.DIRECT,

@@ -16,17 +16,25 @@ import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +120,55 @@ class StalledClientsTest {
             }
             assertThat(node.process().log()).doesNotContain("OutOfMemory", "OutOfDirectMemory");
         }
+    }
+
+    /// Each device leaves its first message unacked, so its second one has to wait.
+    @Test
+    void stalledMqttDevicesBlockNoPublisherAndMakeWayForOneThatReads() throws Exception {
+        List<Socket> devices = new ArrayList<>();
+        try (NodeProcess node = start(256, "Serial");
+                MqttClient client =
+                        new MqttClient(
+                                "tcp://" + node.address() + ":" + node.port("mqtt"),
+                                "reader",
+                                new MemoryPersistence())) {
+            for (int i = 0; i < 300; i++) {
+                devices.add(subscribeAndStall(node, "device%03d".formatted(i)));
+            }
+            client.setTimeToWait(TIMEOUT.toMillis());
+            client.connect();
+            client.publish("fw", new byte[900_000], 2, false);
+            client.publish("fw", new byte[900_000], 2, false);
+            stores.assertOthersWork(node);
+
+            CompletableFuture<Integer> received = new CompletableFuture<>();
+            client.subscribe(
+                    "other", 2, (_, message) -> received.complete(message.getPayload().length));
+            client.publish("other", new byte[500_000], 2, false);
+            assertThat(received).succeedsWithin(TIMEOUT.multipliedBy(5)).isEqualTo(500_000);
+            client.disconnect();
+            assertThat(node.process().log()).doesNotContain("OutOfMemory", "Memory is low");
+        } finally {
+            for (Socket device : devices) {
+                device.close();
+            }
+        }
+    }
+
+    /// Opens a persistent session that subscribes to `fw` at QoS 2.
+    private static Socket subscribeAndStall(NodeProcess node, String nineCharacters)
+            throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(8 << 10);
+        socket.setSoTimeout(StoreClient.TIMEOUT_MS);
+        socket.connect(new InetSocketAddress(node.address(), node.port("mqtt")));
+        OutputStream out = socket.getOutputStream();
+        out.write(HexFormat.of().parseHex("101500044d515454040000000009"));
+        out.write(nineCharacters.getBytes(StandardCharsets.US_ASCII));
+        assertThat(socket.getInputStream().readNBytes(4)).as("CONNACK").endsWith(0);
+        out.write(HexFormat.of().parseHex("820700010002667702"));
+        assertThat(socket.getInputStream().readNBytes(5)).as("SUBACK").endsWith(2);
+        return socket;
     }
 
     @Test

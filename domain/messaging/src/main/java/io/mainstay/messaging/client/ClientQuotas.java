@@ -130,12 +130,19 @@ public final class ClientQuotas {
 
     /// @param protocol see [MessagingProtocol#family]
     public boolean areLargeDeliveriesPaused(String protocol) {
-        return pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol).isFull();
+        return deliveryPool(protocol).isFull();
+    }
+
+    /// MQTT encodes a delivery only when the client may receive it, so it waits on the heap.
+    private MemoryPool deliveryPool(String protocol) {
+        return protocol.equals(MessagingProtocol.MQTT50.family())
+                ? pool(PoolKind.MQTT_DELIVERIES)
+                : pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol);
     }
 
     /// Opens the account for a connection's [large deliveries][LargeDeliveryWindow].
     public MemoryAccount newDeliveryAccount(MessagingProtocol protocol, Runnable onRoom) {
-        return new MemoryAccount(pool(PoolKind.QUEUE_DELIVERIES).partOf(protocol.family()), onRoom);
+        return new MemoryAccount(deliveryPool(protocol.family()), onRoom);
     }
 
     /// Opens the account for a connection's open transactions. Those of AMQP 0-9-1 stay in their receive buffers.

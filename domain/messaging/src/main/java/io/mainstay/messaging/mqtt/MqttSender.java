@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.LargeDeliveryWindow;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.PendingDelivery.State;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
@@ -57,6 +58,17 @@ public final class MqttSender {
 
     int window() {
         return Math.min(MAX_WINDOW, session.receiveMaximum);
+    }
+
+    /// Returns the size of the large deliveries from queues that are not sent yet.
+    public long waitingLargeBytes() {
+        long bytes = 0;
+        for (PendingDelivery delivery : live) {
+            if (!delivery.isFromFanout() && LargeDeliveryWindow.isLarge(delivery.weight)) {
+                bytes += delivery.weight;
+            }
+        }
+        return bytes;
     }
 
     boolean hasWaiting() {

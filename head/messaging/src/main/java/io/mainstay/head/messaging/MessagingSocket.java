@@ -137,6 +137,11 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         return Check.present(channel, "connection has no socket");
     }
 
+    /// Returns the size of the deliveries that the protocol's own flow control still holds.
+    protected long waitingDeliveryBytes() {
+        return queuedOutputBytes();
+    }
+
     public final ClientTraffic traffic() {
         return traffic;
     }
@@ -379,7 +384,8 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
         channel().flush();
         if (listed != null && channel().isWritable() && !hasBufferedOutput()) {
-            listed.client.onOutputWritten(queuedOutputBytes());
+            listed.client.onOutputWritten(
+                    listed.client.hasLargeOutput() ? waitingDeliveryBytes() : 0);
         }
         if (isClosing()) {
             continueClosing();

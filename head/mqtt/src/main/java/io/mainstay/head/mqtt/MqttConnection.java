@@ -313,4 +313,9 @@ final class MqttConnection extends MessagingSocket {
             await(session.close(), _ -> {});
         }
     }
+
+    @Override
+    protected long waitingDeliveryBytes() {
+        return session == null ? 0 : session.sender().waitingLargeBytes();
+    }
 }
