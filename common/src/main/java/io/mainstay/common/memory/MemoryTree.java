@@ -20,8 +20,9 @@ public final class MemoryTree {
     /// a snapshot, and the Serial collector's old generation has only two thirds of the heap.
     public static final int STATE_PERCENT = 40;
 
-    /// The guaranteed minimum of each store, as a share of the memory for stored state.
-    public static final int MINIMUM_PERCENT = 1;
+    /// Each store is guaranteed this fraction of the memory for stored state. All minimums together
+    /// leave one store a third of the heap.
+    private static final int MINIMUM_DIVISOR = 128;
 
     private static final int SIZE_PER_FREE_BYTE = 20;
     private static final int MIN_STATE_DIVISOR = 4;
@@ -117,7 +118,7 @@ public final class MemoryTree {
     }
 
     public long minimumBytes() {
-        return Math.ceilDiv(stateLimitBytes(), 100) * MINIMUM_PERCENT;
+        return Math.ceilDiv(stateLimitBytes(), MINIMUM_DIVISOR);
     }
 
     /// Returns the size that a store can reach while the others are empty.
@@ -133,7 +134,7 @@ public final class MemoryTree {
         for (int i = 0; i < stores.size(); i++) {
             StoreMemory other = stores.get(i);
             if (other.kind() != store.kind()) {
-                available -= Math.max(minimum, other.usedBytes() + other.reservedBytes());
+                available -= Math.max(minimum, other.recentUsedBytes() + other.reservedBytes());
             }
         }
         return shareOf(available, minimum);

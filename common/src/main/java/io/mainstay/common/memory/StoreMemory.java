@@ -25,6 +25,8 @@ public final class StoreMemory {
     private final AtomicLong reservedBytes = new AtomicLong();
 
     private volatile LongSupplier usedBytes = () -> 0;
+    private volatile LongSupplier furtherBytes = () -> 0;
+    private volatile long recentFurtherBytes;
     private volatile Consumer<ObjLongConsumer<String>> namespaceBytes = _ -> {};
     private volatile long configuredBytes;
     private volatile long reachableBytes;
@@ -45,10 +47,11 @@ public final class StoreMemory {
         usedBytes = source;
     }
 
-    /// Adds a source to the earlier ones.
+    /// Adds a source that may be too slow for [#measureWith]. The limits of the other stores follow it
+    /// only with each [MemoryTree#maintain].
     public void alsoMeasureWith(LongSupplier source) {
-        LongSupplier first = usedBytes;
-        usedBytes = () -> first.getAsLong() + source.getAsLong();
+        LongSupplier others = furtherBytes;
+        furtherBytes = () -> others.getAsLong() + source.getAsLong();
     }
 
     /// Sets the source of [#usedBytesByNamespace], which may report a namespace several times. It runs on
@@ -99,7 +102,11 @@ public final class StoreMemory {
     }
 
     public long usedBytes() {
-        return usedBytes.getAsLong();
+        return usedBytes.getAsLong() + furtherBytes.getAsLong();
+    }
+
+    long recentUsedBytes() {
+        return usedBytes.getAsLong() + recentFurtherBytes;
     }
 
     public long reservedBytes() {
@@ -117,7 +124,8 @@ public final class StoreMemory {
     }
 
     void maintain() {
-        wasFull = usedBytes() >= limitBytes();
+        recentFurtherBytes = furtherBytes.getAsLong();
+        wasFull = recentUsedBytes() >= limitBytes();
     }
 
     /// Whether the limit comes from the memory for stored state, and not from the store's own max.

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /// Simulates clients with sessions on any of three nodes, and checks these invariants:
@@ -31,14 +32,18 @@ class SessionSimulationTest {
 
     @Test
     void noSessionExpiresBeforeItsConfirmedTimeout() {
+        AtomicInteger seeds = new AtomicInteger();
         SessionWorkload sum = new SessionWorkload();
         SimulationRunner.run(
                 "domain/coordination SessionSimulationTest#noSessionExpiresBeforeItsConfirmedTimeout",
                 5,
                 3,
                 () -> FaultMix.withGoodClocks(8_000, 100),
-                () -> new SessionWorkload(sum));
-        assertThat(sum.grants).isGreaterThan(500);
+                () -> {
+                    seeds.incrementAndGet();
+                    return new SessionWorkload(sum);
+                });
+        assertThat(sum.grants).isGreaterThan(250 * seeds.get());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.topics.api.ProducerExpiration;
 
 import java.util.Collection;
 import java.util.function.IntSupplier;
@@ -9,7 +8,7 @@ import java.util.function.IntSupplier;
 /// Expires idle producers in the raft groups that this node leads, also in partitions that nobody
 /// appends to. A lost command is repeated in the next run.
 ///
-/// @param idleMs see [ProducerExpiration]
+/// @param idleMs see [io.mainstay.topics.api.ProducerExpiration]
 record ProducerExpirer(
         Collection<PartitionRaftGroup> groups, IntSupplier formatLevel, long idleMs) {
     /// A producer may expire this fraction late, because each expiry scans all producers.

@@ -37,7 +37,7 @@ record TopicsMemory(MemoryTree tree, TopicServices data) {
     void chargeProducers(Supplier<TopicsView> topics) {
         StoreMemory memory = tree.store(StoreKind.PRODUCERS);
         Collection<PartitionsMachine> partitions = machinesOf(data.partitions());
-        memory.measureWith(
+        memory.alsoMeasureWith(
                 () -> partitions.stream().mapToLong(PartitionsMachine::producerBytes).sum());
         memory.measureNamespacesWith(
                 sink -> partitions.forEach(each -> report(each, topics.get(), sink)));

@@ -6,6 +6,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 
@@ -56,7 +57,10 @@ public final class ResponseStreams {
     }
 
     private void stream(HttpServerRequest request, Consumer<OutputStream> encoder) {
-        if (!memory.tryAdd(STREAM_BYTES, 0)) {
+        if (request.method() != HttpMethod.GET) {
+            // The request has taken effect, and may have removed the messages that it returns.
+            memory.add(STREAM_BYTES);
+        } else if (!memory.tryAdd(STREAM_BYTES, 0)) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
             HttpResponses.text(
                     request,
