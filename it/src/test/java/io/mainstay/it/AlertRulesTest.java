@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.cli.CliJson;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Runs `promtool test rules` on the cases in `alert-cases.txt`.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class AlertRulesTest {
 
     @Test

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -76,6 +77,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// Tests logins with client certificates, JWTs and network rules, on every protocol of one node.
 @Timeout(300)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class LoginWithoutPasswordTest {
 
     /// The user that the certificate names.

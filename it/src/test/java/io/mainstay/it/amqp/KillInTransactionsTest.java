@@ -13,6 +13,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Kills the node with SIGKILL while transactions of several megabytes are committed. Each queue
 /// must have all of a transaction or none of it, and all of it if the commit was acknowledged.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KillInTransactionsTest {
     private static final int ROUNDS = TestScale.of(1, 6, 30);
     private static final int PUBLISHERS = 2;

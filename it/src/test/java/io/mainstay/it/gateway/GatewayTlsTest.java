@@ -8,6 +8,7 @@ import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ import javax.net.ssl.X509TrustManager;
 
 /// Tests several host names on one port, each with its own certificate, and replacing a certificate
 /// while clients are connected.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class GatewayTlsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -13,6 +13,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ class SharedStateMemoryTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aDirectoryAboveTheLimitServesReadsAndDeletesAndReportsIt() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(home, SETTING)) {
             for (StoreKind kind : FullStores.KINDS) {

@@ -3,6 +3,7 @@ package io.mainstay.kernel.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceAccessMode;
@@ -209,6 +210,7 @@ class RaftSimulationTest {
     /// Replicas that join, or were down for long, have every payload before they install a
     /// snapshot.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void payloadsAreTransferredWithSnapshots() {
         SimChecker.Counts total =
                 SimulationRunner.run(

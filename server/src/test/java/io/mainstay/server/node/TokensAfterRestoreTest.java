@@ -14,6 +14,7 @@ import io.mainstay.server.config.SettingsCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 
 /// Fencing tokens, session ids and ids do not repeat when a node goes back to an earlier state.
 @Timeout(300)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TokensAfterRestoreTest {
 
     private static final Map<String, String> LONG_SESSIONS =

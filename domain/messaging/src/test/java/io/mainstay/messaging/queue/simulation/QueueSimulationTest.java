@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +25,13 @@ class QueueSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void singleVoterLosesNoMessage() {
         run("singleVoterLosesNoMessage", 2, 1);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void movingReplicasLosesNoMessage() {
         Supplier<FaultMix> faults =
                 () -> {
