@@ -89,6 +89,7 @@ class ResourceAlarmTest {
     @Test
     void alarmIsRaisedAtWatermarkAndClearedBelowIt() {
         MemoryAlarm alarm = alarm(80);
+        clock.pass(MemoryAlarm.MIN_GC_INTERVAL);
         memory.live = 799;
         assertThat(alarm.check()).isFalse();
         memory.live = 800;
@@ -104,7 +105,7 @@ class ResourceAlarmTest {
         assertThat(alarm.check()).isTrue();
         memory.direct = 300;
         assertThat(alarm.check()).isFalse();
-        assertThat(memory.collections).isZero();
+        assertThat(memory.collections).as("only to confirm the heap alarm").isOne();
     }
 
     @Test
@@ -151,12 +152,15 @@ class ResourceAlarmTest {
 
         assertThat(alarm.check()).isFalse();
         assertThat(alarm.check()).isFalse();
+        memory.live = 850;
+        assertThat(alarm.check()).as("too soon for another collection").isFalse();
         assertThat(memory.collections).isEqualTo(1);
     }
 
     @Test
     void buffersBelowTheWatermarkDoNotProlongAHeapAlarm() {
         MemoryAlarm alarm = alarm(80);
+        clock.pass(MemoryAlarm.MIN_GC_INTERVAL);
         memory.live = 800;
         memory.direct = 390;
         assertThat(alarm.check()).isTrue();
@@ -170,6 +174,7 @@ class ResourceAlarmTest {
         List<String> heard = new ArrayList<>();
         alarm.addListener(() -> heard.add(alarm.isBlocked() ? alarm.reason() : "go on"));
         threads.work.run();
+        clock.pass(MemoryAlarm.MIN_GC_INTERVAL);
         memory.live = 900;
         threads.work.run();
         threads.work.run();
