@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -171,6 +172,7 @@ public final class ConfigCall {
     }
 
     void fail(int status, String message) {
-        JsonResponses.send(request, status, Map.of("status", status, "message", message));
+        JsonResponses.send(
+                request, status, new TreeMap<>(Map.of("status", status, "message", message)));
     }
 }
