@@ -25,7 +25,9 @@ public final class MemoryTree {
     private static final int MINIMUM_DIVISOR = 128;
 
     private static final int SIZE_PER_FREE_BYTE = 20;
-    private static final int MIN_STATE_DIVISOR = 4;
+
+    /// Leaves one store a quarter of the heap.
+    private static final int MIN_STATE_PERCENT = 30;
 
     private final JvmMemory jvm;
     private final PoolBalancer pools;
@@ -104,7 +106,7 @@ public final class MemoryTree {
                 tenured / 100 * PoolBalancer.HEAP_PERCENT
                         - PoolBalancer.IDLE_HEAP_BYTES
                         - heap / PoolBalancer.MIN_HEAP_DIVISOR;
-        return Math.clamp(room, heap / MIN_STATE_DIVISOR, bytes);
+        return Math.clamp(room, heap / 100 * MIN_STATE_PERCENT, bytes);
     }
 
     public long stateUsedBytes() {
