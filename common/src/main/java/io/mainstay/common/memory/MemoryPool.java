@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryPool {
 
     /// The unit of [#resize].
-    private static final int STEP_SHIFT = 16;
+    private static final int STEP_SHIFT = 12;
 
     /// Each [part][#partOf] may have this fraction of the pool's limit, however large the others are.
     public static final int PART_GUARANTEE_DIVISOR = 8;
@@ -84,6 +84,12 @@ public final class MemoryPool {
         return usedBytes.get() >= limitBytes();
     }
 
+    /// Whether the pool holds twice its limit. The amounts that each client may use in a full pool end
+    /// here, because there can be any number of clients.
+    public boolean isOverdrawn() {
+        return usedBytes.get() / 2 >= limitBytes();
+    }
+
     /// Counts memory regardless of the limit.
     ///
     /// @param bytes negative for a release, which may run waiters on this thread
@@ -98,7 +104,7 @@ public final class MemoryPool {
         add(-bytes);
     }
 
-    /// Counts a holder's change of size in whole steps of 64 KiB, so that most calls touch no
+    /// Counts a holder's change of size in whole steps of 4 KiB, so that most calls touch no
     /// shared state.
     public void resize(long beforeBytes, long afterBytes) {
         long steps = (afterBytes >> STEP_SHIFT) - (beforeBytes >> STEP_SHIFT);

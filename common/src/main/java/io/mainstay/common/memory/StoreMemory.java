@@ -105,6 +105,11 @@ public final class StoreMemory {
         return usedBytes.getAsLong() + furtherBytes.getAsLong();
     }
 
+    /// Returns the sources of [#alsoMeasureWith] at the last [MemoryTree#maintain].
+    public long recentFurtherBytes() {
+        return recentFurtherBytes;
+    }
+
     long recentUsedBytes() {
         return usedBytes.getAsLong() + recentFurtherBytes;
     }

@@ -142,6 +142,9 @@ final class StoreSamples {
         all.put(
                 "keys, huge members",
                 () -> keys(20, i -> words("ZADD", "k", "1", text(i, HUGE_BYTES))));
+        all.put(
+                "keys, huge names",
+                () -> keys(20, i -> words("SETEX", text(i, HUGE_BYTES), "1000", "v")));
         all.put("keys, long names", () -> keys(5_000, i -> words("SET", text(i, 1_000), "v")));
         for (int keys : new int[] {1, MANY}) {
             String shape = keys == 1 ? "keys, one large " : "keys, each a small ";
@@ -304,7 +307,8 @@ final class StoreSamples {
                             List.of(new KeyspaceCommand.Invocation(command.apply(i))));
             apply(machine, i + 1, KeyspaceCommandCodec.LEVEL, KeyspaceCommandCodec.encode(execute));
         }
-        return () -> machine.view().keyspace().usedBytes();
+        return () ->
+                machine.view().keyspace().usedBytes() + machine.view().keyspace().paddingBytes();
     }
 
     private static LongSupplier instances(

@@ -107,6 +107,12 @@ public interface StateMachine<C, R> {
         return false;
     }
 
+    /// Returns an upper bound of the heap that all published commands have allocated, if commands can
+    /// write much more than their own size. Any thread.
+    default long allocatedBytes() {
+        return 0;
+    }
+
     /// Writes the whole state. The same state must give the same bytes on every replica.
     void snapshot(SnapshotSink sink);
 

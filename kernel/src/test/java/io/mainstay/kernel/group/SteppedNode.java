@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.PayloadCache;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// A sole voter with `meta` and three data groups, on a simulated disk and clock. The test steps
@@ -50,6 +52,11 @@ public final class SteppedNode {
     /// Whether the format level allows sealed segments.
     public boolean sealing;
 
+    public MemoryTree memory = MemoryTree.ofJvm(0);
+
+    /// Wraps the [ProbeMachine]s of the next process.
+    public Function<ProbeMachine, StateMachine<?, ?>> wrapper = machine -> machine;
+
     public SteppedNode() throws IOException {
         this(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 5);
     }
@@ -74,7 +81,7 @@ public final class SteppedNode {
         payloadMachines.clear();
         logFaults.clear();
         started.clear();
-        Platform platform = new Platform(clock, random.split(), disk, new QueuedThreads());
+        Platform platform = new Platform(clock, random.split(), disk, new QueuedThreads(), memory);
         journal = SegmentedJournal.open(journalConfig, platform);
         groups =
                 RaftGroups.open(
@@ -86,7 +93,8 @@ public final class SteppedNode {
                             machines.add(new ProbeMachine());
                             machines.getLast().supportedLevel = supportedLevel;
                             payloadMachines.add(new PayloadMachine());
-                            return List.of(machines.getLast(), payloadMachines.getLast());
+                            return List.of(
+                                    wrapper.apply(machines.getLast()), payloadMachines.getLast());
                         },
                         new Wiring());
         groups.segments().stores().enableWhen(() -> sealing);
@@ -119,10 +127,14 @@ public final class SteppedNode {
 
     /// Runs one iteration of each thread.
     public void iterate() {
+        iterateWithoutBackground();
+        runStarted();
+    }
+
+    public void iterateWithoutBackground() {
         groups.scheduler.drive();
         groups.scheduler.syncJournal();
         groups.scheduler.applyIteration();
-        runStarted();
     }
 
     public void runStarted() {

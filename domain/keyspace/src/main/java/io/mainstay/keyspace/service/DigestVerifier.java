@@ -1,6 +1,7 @@
 package io.mainstay.keyspace.service;
 
 import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.FrozenStateAccount;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
@@ -178,13 +179,24 @@ final class DigestVerifier {
             fullyCheckedSequence = state.sequence();
             nextFullCheckAt =
                     clock.nanoTime() + state.keyspace().usedBytes() * FULL_INTERVAL_NANOS_PER_BYTE;
-            host.runInBackground(() -> hash(round, state));
+            long storedBytes = state.keyspace().usedBytes();
+            long allocatedBefore = replica.machine.allocatedBytes();
+            FrozenStateAccount replaced =
+                    new FrozenStateAccount(
+                            group.memory(),
+                            () ->
+                                    Math.min(
+                                            storedBytes,
+                                            replica.machine.allocatedBytes() - allocatedBefore));
+            host.runInBackground(() -> hash(round, state, replaced));
         }
     }
 
-    private void hash(Round round, KeyspaceState state) {
-        try {
-            report(round, state.fullDigest());
+    private void hash(Round round, KeyspaceState state, FrozenStateAccount replaced) {
+        try (replaced) {
+            report(round, state.fullDigest(replaced::update));
+        } catch (FrozenStateAccount.ExceededException e) {
+            LOG.info("Raft group keyspace: skipping a full replica check: {}", e.getMessage());
         } finally {
             synchronized (this) {
                 isHashing = false;

@@ -83,6 +83,7 @@ public final class KeyspaceDomain implements Domain {
                                 services.get(NamespaceQuota.Lookup.class)
                                         .of(Quota.REDIS_BYTES.externalName())));
         keys.measureWith(() -> node.view().keyspace().usedBytes());
+        keys.alsoMeasureWith(() -> node.view().keyspace().paddingBytes());
         keys.measureNamespacesWith(
                 sink ->
                         node.localStats()
@@ -150,7 +151,7 @@ public final class KeyspaceDomain implements Domain {
         @Override
         public long sharedLimitBytes() {
             return context.placement().placement().level() >= FormatLevel.V0_4
-                    ? keys.limitBytes()
+                    ? Math.max(0, keys.limitBytes() - keys.recentFurtherBytes())
                     : Long.MAX_VALUE;
         }
 

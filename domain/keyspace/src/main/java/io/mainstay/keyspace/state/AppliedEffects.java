@@ -19,7 +19,9 @@ import java.util.TreeSet;
 /// Short commands can produce large replies and messages. These are bounded here, since a log entry
 /// that exhausts the heap would do so on every replica and at every restart.
 public final class AppliedEffects {
-    private static final int BYTES_PER_STEP = 4;
+    /// The most heap that a step allocates.
+    static final int BYTES_PER_STEP = 4;
+
     private static final int ITEM_BYTES = 64;
     private static final int SMALL_REPLY_BYTES = 1024;
     private static final Reply DROPPED =

@@ -56,6 +56,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
     /// Whether no command has followed the last restore.
     private boolean isJustRestored;
 
+    private volatile long allocatedBytes;
     private volatile KeyspaceState view = KeyspaceState.INITIAL;
     private volatile Consumer<AppliedEffects> observer = _ -> {};
 
@@ -264,7 +265,13 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
         effects = next;
         publishedOffset = appliedOffset;
         view = frozenState();
+        allocatedBytes = allocatedBytes + published.totalSteps() * AppliedEffects.BYTES_PER_STEP;
         observer.accept(published);
+    }
+
+    @Override
+    public long allocatedBytes() {
+        return allocatedBytes;
     }
 
     @Override

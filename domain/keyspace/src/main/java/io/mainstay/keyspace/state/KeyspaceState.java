@@ -36,8 +36,17 @@ public record KeyspaceState(long sequence, long timeMs, MemorySettings memory, K
 
     /// Hashes every key and value.
     public long fullDigest() {
+        return fullDigest(() -> {});
+    }
+
+    /// @param onPart runs after each part of the state, and may throw
+    public long fullDigest(Runnable onPart) {
         CRC32C crc = new CRC32C();
-        snapshot(crc::update);
+        snapshot(
+                bytes -> {
+                    crc.update(bytes);
+                    onPart.run();
+                });
         return crc.getValue();
     }
 }

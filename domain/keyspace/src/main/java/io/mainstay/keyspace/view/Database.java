@@ -1,5 +1,6 @@
 package io.mainstay.keyspace.view;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.keyspace.view.collection.CountedTree;
 import io.mainstay.keyspace.view.collection.HashTrie;
 import io.mainstay.keyspace.view.collection.Weighted;
@@ -14,7 +15,8 @@ public final class Database {
 
     static final int DEADLINE_BYTES = 40;
 
-    public static final Database EMPTY = new Database(HashTrie.empty(), CountedTree.empty(), 0, 0);
+    public static final Database EMPTY =
+            new Database(HashTrie.empty(), CountedTree.empty(), 0, 0, 0);
 
     /// Does not refer to the entry, so that a write that keeps the TTL leaves the index alone.
     private record Deadline(long ms, byte[] key, int hash) implements Weighted {
@@ -33,16 +35,19 @@ public final class Database {
     private final HashTrie<KeyEntry> entries;
     private final CountedTree<Deadline> deadlines;
     private final long usedBytes;
+    private final long paddingBytes;
     private final long replacedVersion;
 
     private Database(
             HashTrie<KeyEntry> entries,
             CountedTree<Deadline> deadlines,
             long usedBytes,
+            long paddingBytes,
             long replacedVersion) {
         this.entries = entries;
         this.deadlines = deadlines;
         this.usedBytes = usedBytes;
+        this.paddingBytes = paddingBytes;
         this.replacedVersion = replacedVersion;
     }
 
@@ -60,6 +65,11 @@ public final class Database {
 
     public long usedBytes() {
         return usedBytes;
+    }
+
+    /// Returns the heap that this JVM wastes behind very long key names. Replicas may differ in it.
+    long paddingBytes() {
+        return paddingBytes;
     }
 
     /// Returns the keyspace's version at the last flush or swap.
@@ -98,6 +108,7 @@ public final class Database {
                 entries.with(entry),
                 index,
                 usedBytes + entry.usedBytes() - (old == null ? 0 : old.usedBytes()),
+                paddingBytes + (old == null ? HeapSize.paddingOf(entry.keyLength()) : 0),
                 replacedVersion);
     }
 
@@ -107,11 +118,12 @@ public final class Database {
                 entries.without(entry),
                 deadlinesWithout(entry),
                 usedBytes - entry.usedBytes(),
+                paddingBytes - HeapSize.paddingOf(entry.keyLength()),
                 replacedVersion);
     }
 
     public Database withReplacedVersion(long version) {
-        return new Database(entries, deadlines, usedBytes, version);
+        return new Database(entries, deadlines, usedBytes, paddingBytes, version);
     }
 
     private CountedTree<Deadline> deadlinesWithout(KeyEntry entry) {

@@ -59,4 +59,15 @@ public record Keyspace(
         }
         return next;
     }
+
+    /// Returns the heap beyond [#usedBytes] that this JVM wastes behind very long key names.
+    public long paddingBytes() {
+        long bytes = 0;
+        for (NamespaceData data : namespaces.values()) {
+            for (int i = 0; i < data.databaseCount(); i++) {
+                bytes += data.database(i).paddingBytes();
+            }
+        }
+        return bytes;
+    }
 }

@@ -355,6 +355,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     private @Nullable BatchRef applicableBatch(long offset) {
         BatchRef batch = offset < log.committedEnd() ? log.batchContaining(offset) : null;
         return batch == null
+                        || snapshotScheduler.isPausing()
                         || batch.lastOffset >= log.committedEnd()
                         || batch.recordEnd > group.rules.visiblePosition(group.journal)
                                 && !group.proposals.pending().isMemoryOnly(batch)

@@ -31,12 +31,16 @@ final class PayloadReader {
     private volatile long sealedBelow;
 
     /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
-    /// and several readers are at different addresses.
-    private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
+    /// and several readers are at different addresses. Static, so that the heap does not grow
+    /// with the number of groups.
+    private static final ThreadLocal<@Nullable LoadedRecord> LAST_LOADED = new ThreadLocal<>();
+
+    /// Marks this reader's records without retaining its index.
+    private final Object identity = new Object();
 
     /// @param local whether the record was read from this replica's disk
     private record LoadedRecord(
-            long start, long end, PayloadRecord.Content content, boolean local) {
+            Object reader, long start, long end, PayloadRecord.Content content, boolean local) {
         boolean covers(long address) {
             return address >= start && address < end;
         }
@@ -165,8 +169,11 @@ final class PayloadReader {
 
     private ByteBuffer readJournal(long address, int bytes, boolean allowRepair)
             throws IOException {
-        LoadedRecord last = lastLoaded.get();
-        if (last != null && last.covers(address) && (allowRepair || last.local)) {
+        LoadedRecord last = LAST_LOADED.get();
+        if (last != null
+                && last.reader.equals(identity)
+                && last.covers(address)
+                && (allowRepair || last.local)) {
             return last.content.slice(address, bytes);
         }
         while (true) {
@@ -181,8 +188,9 @@ final class PayloadReader {
                         throw cause;
                     }
                     PayloadRecord.Content found = readFromPeers(corrupt.getValue(), cause);
-                    lastLoaded.set(
-                            new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
+                    LAST_LOADED.set(
+                            new LoadedRecord(
+                                    identity, corrupt.getKey(), corrupt.getValue(), found, false));
                     return found.slice(address, bytes);
                 }
                 throw new PayloadReleasedException(what + ": it was released");
@@ -204,9 +212,13 @@ final class PayloadReader {
             }
             try {
                 ByteBuffer found = content.slice(address, bytes);
-                lastLoaded.set(
+                LAST_LOADED.set(
                         new LoadedRecord(
-                                journalRecord.start(), journalRecord.end(), content, local));
+                                identity,
+                                journalRecord.start(),
+                                journalRecord.end(),
+                                content,
+                                local));
                 return found;
             } catch (IOException e) {
                 // Retry if the record was relocated meanwhile.

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// again. Thread-safe.
 ///
 /// Backpressure has hysteresis: it starts above half of the limit and applies to all callers until
-/// usage falls to a quarter. So waiting callers are served before new ones.
+/// usage falls to a quarter. So waiting callers are served before new ones. It also applies while
+/// [#isShortOfMemory].
 public final class PendingBytesLimiter {
 
     private final long max;
@@ -55,21 +56,21 @@ public final class PendingBytesLimiter {
     }
 
     public void release(int amount) {
-        if (count(-amount) <= max / 4 && throttled) {
+        if (count(-amount) <= max / 4 && throttled && !isShortOfMemory()) {
             notifyWaiters();
         }
     }
 
     /// See [io.mainstay.kernel.group.CommandBatcher#hasCapacity].
     public boolean hasCapacity(Runnable onCapacity) {
-        if (!throttled && bytes.get() <= max / 2) {
+        if (!throttled && bytes.get() <= max / 2 && !isShortOfMemory()) {
             return true;
         }
         synchronized (waiters) {
             // Set the flag before the check, so that a concurrent release sees that there is a
             // waiter.
             throttled = true;
-            if (bytes.get() > max / 4) {
+            if (bytes.get() > max / 4 || isShortOfMemory()) {
                 waiters.add(onCapacity);
                 return false;
             }

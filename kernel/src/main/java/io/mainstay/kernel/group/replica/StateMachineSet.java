@@ -217,6 +217,15 @@ public final class StateMachineSet {
         return directories;
     }
 
+    /// See [StateMachine#allocatedBytes]. Any thread.
+    public long allocatedBytes() {
+        long bytes = 0;
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            bytes += machine.allocatedBytes();
+        }
+        return bytes;
+    }
+
     /// See [StateMachine#isPublishDue].
     public boolean isPublishDue() {
         for (StateMachine<?, ?> machine : byNumber.values()) {
@@ -300,7 +309,9 @@ public final class StateMachineSet {
 
     /// Captures the current state of all state machines, or returns `null` if none supports
     /// [StateMachine#frozenState]. Those that do not support it are serialized now.
-    public @Nullable FrozenState frozenState() {
+    ///
+    /// @param onPart runs on the reading thread for each part of a frozen state, and may throw
+    public @Nullable FrozenState frozenState(Runnable onPart) {
         Map<StateMachine<?, ?>, @Nullable FrozenState> all = new LinkedHashMap<>();
         List<StateMachine<?, ?>> enabled = enabledMachines();
         List<Integer> versions = enabled.stream().map(StateMachine::writtenVersion).toList();
@@ -311,7 +322,12 @@ public final class StateMachineSet {
         all.replaceAll(
                 (machine, state) -> {
                     if (state != null) {
-                        return state;
+                        return sink ->
+                                state.snapshot(
+                                        bytes -> {
+                                            onPart.run();
+                                            sink.write(bytes);
+                                        });
                     }
                     ByteBuffer bytes = serialize(machine::snapshot);
                     return sink -> sink.write(bytes.duplicate());

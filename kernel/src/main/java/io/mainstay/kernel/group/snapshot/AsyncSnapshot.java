@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.FrozenStateAccount;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.platform.Threads;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// A snapshot that a background thread writes while the group continues to apply entries.
 ///
@@ -25,6 +27,9 @@ final class AsyncSnapshot {
     /// snapshot's offset.
     final long payloadsFrom;
 
+    /// Log bytes that were applied after the snapshot's offset.
+    final AtomicLong laterLogBytes = new AtomicLong();
+
     private volatile boolean cancelled;
     private volatile boolean done;
     private long stateBytes;
@@ -40,18 +45,20 @@ final class AsyncSnapshot {
         this.payloadsFrom = payloadsFrom;
     }
 
+    /// @param replaced closed when the writer finishes
     /// @param onDone runs on the writer thread when it finishes
     void start(
             Threads threads,
             String group,
             SnapshotStore snapshots,
             FrozenState state,
+            FrozenStateAccount replaced,
             Runnable onDone) {
         writer =
                 threads.start(
                         "mainstay-snapshot-" + group,
                         () -> {
-                            try {
+                            try (replaced) {
                                 stateBytes = write(snapshots, state);
                             } catch (IOException | RuntimeException | Error e) {
                                 failure = e;

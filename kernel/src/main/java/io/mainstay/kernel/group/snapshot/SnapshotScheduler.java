@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.snapshot;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.kernel.group.FrozenStateAccount;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
@@ -66,8 +67,13 @@ public final class SnapshotScheduler {
     private final Threads threads;
     private final Runnable wake;
 
-    /// The old state that a running snapshot or restore keeps, estimated by its serialized size.
+    private final MemoryTree memory;
+
+    /// The old state that a restore keeps, estimated by its serialized size.
     private final MemoryAccount oldState;
+
+    /// Whether the last snapshot ended because memory was short. The next one stops the writes.
+    private boolean needsPause;
 
     private long bytesSinceSnapshot;
     private long stateBytes;
@@ -108,6 +114,7 @@ public final class SnapshotScheduler {
             Runnable wake,
             MemoryTree memory) {
         this.oldState = new MemoryAccount(memory.pool(PoolKind.SNAPSHOTS));
+        this.memory = memory;
         this.group = group;
         this.log = log;
         this.machines = machines;
@@ -138,9 +145,15 @@ public final class SnapshotScheduler {
     /// Counts applied log bytes.
     public void onApplied(int bytes) {
         bytesSinceSnapshot += bytes;
-        if (asyncSnapshot != null && oldState.heldBytes() < stateBytes) {
-            oldState.add(bytes);
+        AsyncSnapshot writing = asyncSnapshot;
+        if (writing != null) {
+            writing.laterLogBytes.addAndGet(bytes);
         }
+    }
+
+    /// Whether no entry may be applied until the running snapshot is written, which wakes the apply thread.
+    public boolean isPausing() {
+        return needsPause && asyncSnapshot instanceof AsyncSnapshot writing && !writing.isDone();
     }
 
     /// Cancels the snapshot in progress, because the group is fenced.
@@ -195,6 +208,7 @@ public final class SnapshotScheduler {
         // A larger state is written less often, so that snapshots never cost more than the log
         // itself.
         if (!group.consumeSnapshotRequest()
+                && !needsPause
                 && bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
                 && !isDueByAge(age)
                 && !retainsTooMuchJournal()) {
@@ -216,18 +230,32 @@ public final class SnapshotScheduler {
                 !GroupKind.KEYSPACE.has(group.id())
                         && stateBytes + bytesSinceSnapshot
                                 < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
-        FrozenState state = small ? null : machines.frozenState();
+        FrozenStateAccount replaced = accountFor(started);
+        FrozenState state = small ? null : machines.frozenState(replaced::update);
         bytesSinceSnapshot = 0;
         payloadBytesAtSnapshot = machines.livePayloadBytes();
         retainedPayloadBytes = payloadBytesAtSnapshot;
         if (state != null) {
             asyncSnapshot = started;
-            started.start(threads, group.name(), snapshots, state, wake);
+            started.start(threads, group.name(), snapshots, state, replaced, wake);
             return true;
         }
         return complete(
                 started,
                 () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
+    }
+
+    private FrozenStateAccount accountFor(AsyncSnapshot started) {
+        long lastStateBytes = stateBytes;
+        long storedBytes = memory.stateUsedBytes();
+        long allocatedBefore = machines.allocatedBytes();
+        return new FrozenStateAccount(
+                memory,
+                () ->
+                        Math.max(
+                                Math.min(lastStateBytes, started.laterLogBytes.get()),
+                                Math.min(
+                                        storedBytes, machines.allocatedBytes() - allocatedBefore)));
     }
 
     private void sampleSize() {
@@ -258,7 +286,6 @@ public final class SnapshotScheduler {
 
     private boolean finish(AsyncSnapshot written, boolean stopped) {
         asyncSnapshot = null;
-        oldState.releaseAll();
         return !stopped
                 && !group.isFenced()
                 // A leader's snapshot that was installed meanwhile is newer.
@@ -268,9 +295,18 @@ public final class SnapshotScheduler {
 
     private boolean complete(AsyncSnapshot started, StateWriter written) {
         snapshotNanos = group.clock().nanoTime();
+        needsPause = false;
         try {
             stateBytes = written.stateBytes();
             payloads.releaseBefore(started.payloadsFrom);
+        } catch (FrozenStateAccount.ExceededException e) {
+            needsPause = true;
+            bytesSinceSnapshot += started.logBytes;
+            LOG.info(
+                    "Raft group {}: restarting a snapshot and pausing writes for it: {}",
+                    group.name(),
+                    e.getMessage());
+            return false;
         } catch (IOException | OutOfMemoryError e) {
             // A snapshot only reads the state, so the state is intact, and the log is kept. Clients
             // are not affected.

@@ -413,7 +413,7 @@ public final class SnapshotStore implements SnapshotManifests {
             file.truncate(0);
             content.write(file);
             file.sync();
-        } catch (IOException | StateWriteException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // On a full disk, the partial file takes space that other writes need.
             disk.delete(temporary);
             if (e instanceof StateWriteException writeFailure) {
