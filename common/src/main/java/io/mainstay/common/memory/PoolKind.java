@@ -20,6 +20,11 @@ public enum PoolKind {
             Branch.BUFFERS,
             4,
             "Incomplete or blocked messages of AMQP 1.0, OpenWire, STOMP and MQTT"),
+    QUEUE_WAITING(
+            "queue-waiting",
+            Branch.BUFFERS,
+            32,
+            "Requests to queues that wait for an earlier one or for an alarm"),
     QUEUE_TRANSACTIONS(
             "queue-transactions",
             Branch.BUFFERS,
@@ -29,12 +34,12 @@ public enum PoolKind {
             "queue-consumers",
             Branch.BUFFERS,
             4,
-            "Consumers beyond eight per connection, 1.5 KiB each"),
+            "Consumers and channels beyond eight per connection, 1.5 and 3 KiB each"),
     REMOTE_DELIVERIES(
             "remote-deliveries",
             Branch.BUFFERS,
             32,
-            "Deliveries sent ahead to consumers on other nodes, beyond 32 KiB each"),
+            "Deliveries sent ahead to consumers on other nodes, beyond 8 KiB each"),
     REMOTE_TRANSFERS(
             "remote-transfers",
             Branch.BUFFERS,
@@ -104,7 +109,8 @@ public enum PoolKind {
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 
     LARGE_COMMANDS("large-commands", Branch.RESERVED, 8, "Raft commands above 1 MiB in flight"),
-    SNAPSHOTS("snapshots", Branch.RESERVED, 2, "Old state while a snapshot is written or loaded"),
+    SNAPSHOTS(
+            "snapshots", Branch.RESERVED, 2, "Old state during a snapshot or a check of replicas"),
 
     LOGIN_INPUT("login-input", Branch.DIRECT, 16, "Input of TCP clients before their login"),
     SOCKET_BUFFERS(

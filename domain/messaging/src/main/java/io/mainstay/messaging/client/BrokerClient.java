@@ -1,6 +1,7 @@
 package io.mainstay.messaging.client;
 
 import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.ProtocolCounters;
@@ -301,6 +302,15 @@ public final class BrokerClient {
 
     public long unwrittenBytes() {
         return unwrittenBytes;
+    }
+
+    /// See [ClientQuotas#poolToAwait].
+    public @Nullable MemoryPool poolToAwait(long incompleteBytes) {
+        return core.services()
+                .quotas()
+                .poolToAwait(
+                        incompleteBytes,
+                        publisher instanceof ClientPublisher active ? active.pendingBytes() : 0);
     }
 
     /// Whether reads must pause until publishes complete.

@@ -17,12 +17,12 @@ public final class ChannelWindow implements DeliveryWindow {
     private static final int CLOSED = Integer.MIN_VALUE / 2;
 
     /// The count is reported to the node in steps of this many deliveries.
-    static final int STEP = 1_024;
+    static final int STEP = 32;
 
     /// The heap that one unacked delivery uses.
     static final int DELIVERY_BYTES = 128;
 
-    /// Unacked deliveries that every channel may have, regardless of other channels.
+    /// Unacked deliveries that every channel may have in a full pool. In an overdrawn one it may have [#STEP].
     static final int MIN_PER_CHANNEL = 2_048;
 
     private final Runnable onNodeRoom = this::wakeWaiters;
@@ -34,6 +34,8 @@ public final class ChannelWindow implements DeliveryWindow {
 
     /// The global prefetch count, or 0 for no limit.
     private volatile int limit;
+
+    private int fetched;
 
     /// The only consumer that may take capacity, or `null` if all may.
     private volatile @Nullable ConsumerShare reservedFor;
@@ -187,7 +189,19 @@ public final class ChannelWindow implements DeliveryWindow {
 
     /// Whether the node is at its unacked limit and this channel has used its guaranteed minimum.
     private boolean exceedsNodeLimit(int current) {
-        return current >= MIN_PER_CHANNEL && nodeLimit.isFull();
+        return current >= STEP
+                && (current >= MIN_PER_CHANNEL ? nodeLimit.isFull() : nodeLimit.isOverdrawn());
+    }
+
+    /// Whether the node has memory for another unacked message of `basic.get`. Event loop only.
+    public boolean mayFetch() {
+        return !exceedsNodeLimit(fetched);
+    }
+
+    /// Counts unacked messages of `basic.get`, to which the prefetch count does not apply. Event loop only.
+    public void countFetched(int change) {
+        updateNodeCount(fetched, fetched + change);
+        fetched += change;
     }
 
     private void adjust(int deliveries) {
@@ -212,6 +226,8 @@ public final class ChannelWindow implements DeliveryWindow {
         int before = unacked.getAndSet(CLOSED);
         nodeLimit.cancel(onNodeRoom);
         updateNodeCount(before, 0);
+        updateNodeCount(fetched, 0);
+        fetched = CLOSED;
     }
 
     @Override

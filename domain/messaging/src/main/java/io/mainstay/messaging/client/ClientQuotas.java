@@ -11,6 +11,8 @@ import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostView;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,12 +26,18 @@ public final class ClientQuotas {
 
     public static final long MAX_PENDING_BYTES = 16L << 20;
     private static final long MIN_PENDING_BYTES = 64 << 10;
+    private static final long FEW_PENDING_BYTES = 8 << 10;
+
+    /// More than any ack, and less than the first read from a socket.
+    private static final long MIN_MESSAGE_BYTES = 1 << 10;
+
     private static final long MIN_OUTPUT_BYTES = 16 << 10;
 
     private static final long NODE_MAX_OUTPUT_BYTES = HeapLimit.DELIVERY_WINDOWS.value();
 
     private final MemoryTree memory;
     private final MemoryPool pendingPublishes;
+    private final MemoryPool waitingInput;
     private final int maxConnections;
     private final Map<String, Integer> byVhost = new HashMap<>();
     private final Map<String, Integer> byUser = new HashMap<>();
@@ -40,6 +48,7 @@ public final class ClientQuotas {
     public ClientQuotas(int maxConnections, MemoryTree memory) {
         this.memory = memory;
         this.pendingPublishes = memory.pool(PoolKind.QUEUE_PUBLISHES);
+        this.waitingInput = memory.pool(PoolKind.QUEUE_WAITING);
         this.maxConnections = maxConnections;
     }
 
@@ -147,17 +156,36 @@ public final class ClientQuotas {
 
     /// Opens the account for a connection's open transactions. Those of AMQP 0-9-1 stay in their receive buffers.
     public LargeBufferAccount newTransactionAccount(MessagingProtocol protocol) {
+        boolean isDirect = protocol == MessagingProtocol.AMQP091;
+        MemoryPool pool = pool(isDirect ? PoolKind.AMQP_TRANSACTIONS : PoolKind.QUEUE_TRANSACTIONS);
         return new LargeBufferAccount(
-                protocol == MessagingProtocol.AMQP091
-                        ? pool(PoolKind.AMQP_TRANSACTIONS)
-                        : pool(PoolKind.QUEUE_TRANSACTIONS).partOf(protocol.family()),
+                isDirect ? pool : pool.partOf(protocol.family()),
+                pool.partOf("small"),
                 "the open transactions");
     }
 
     /// Opens the account for a connection's incomplete or blocked input.
     public LargeBufferAccount newInputAccount(String protocol) {
         return new LargeBufferAccount(
-                pool(PoolKind.QUEUE_INPUT).partOf(protocol), "the large incoming messages");
+                pool(PoolKind.QUEUE_INPUT).partOf(protocol), null, "the large incoming messages");
+    }
+
+    /// Returns the pool for frames of normal size that wait for an earlier request or for an alarm.
+    public MemoryPool waitingInput() {
+        return waitingInput;
+    }
+
+    /// Returns the pool for which a connection must wait before it reads on. One that only acks never waits.
+    public @Nullable MemoryPool poolToAwait(long incompleteBytes, long pendingBytes) {
+        boolean readsMessage = incompleteBytes >= MIN_MESSAGE_BYTES;
+        if ((readsMessage || pendingBytes > FEW_PENDING_BYTES) && pendingPublishes.isOverdrawn()) {
+            return pendingPublishes;
+        }
+        return readsMessage && waitingInput.isFull() ? waitingInput : null;
+    }
+
+    public MemoryPool pendingPublishes() {
+        return pendingPublishes;
     }
 
     public int maxConnections() {
@@ -166,7 +194,7 @@ public final class ClientQuotas {
 
     /// Whether a connection with this size of pending publishes must stop reading. With many connections, each gets a share of the node's limit.
     public boolean exceedsPendingLimit(long bytes) {
-        return bytes > MIN_PENDING_BYTES
+        return bytes > (pendingPublishes.isOverdrawn() ? 0 : MIN_PENDING_BYTES)
                 && (bytes > MAX_PENDING_BYTES
                         || bytes > pendingPublishes.limitBytes() / Math.max(1, connections));
     }

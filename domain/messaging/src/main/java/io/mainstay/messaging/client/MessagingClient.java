@@ -35,10 +35,10 @@ public final class MessagingClient<E extends Exception> {
     private static final Logger LOG = LoggerFactory.getLogger(MessagingClient.class);
     private static final int MAX_ATTEMPTS = 3;
 
-    /// The heap of a consumer, on this node and on its queue's leader.
+    /// The heap of a consumer, on this node and on its queue's leader. A channel is counted as two.
     private static final int CONSUMER_BYTES = 1_536;
 
-    /// The consumers that every connection may have, however short memory is.
+    /// The consumers, and the channels, that every connection may have, however short memory is.
     private static final int UNCOUNTED_CONSUMERS = 8;
 
     private final ClientServices services;
@@ -53,6 +53,7 @@ public final class MessagingClient<E extends Exception> {
     private @Nullable ConnectionWindow window;
 
     private int consumers;
+    private int channels;
     private boolean closed;
 
     /// Opens the connection.
@@ -114,27 +115,34 @@ public final class MessagingClient<E extends Exception> {
 
     /// Counts a channel until [#releaseChannel] is called.
     ///
-    /// @throws E if the user's limit is reached
+    /// @throws E if the user's limit is reached, or the node has no memory for it
     public void acquireChannel() throws E {
+        checkMemory(channels, "channels", "close");
         services.quotas()
                 .acquireChannel(
                         identity.user.name(), services.messaging().topology().view(), errors);
+        count(0, 1);
         services.messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
     }
 
     public void releaseChannel() {
         services.quotas().releaseChannel(identity.user.name());
+        count(0, -1);
     }
 
     /// Call it before adding a consumer.
     ///
     /// @throws E if the node has no memory for it
     public void checkConsumerMemory() throws E {
-        if (consumers >= UNCOUNTED_CONSUMERS && consumerMemory().isFull()) {
+        checkMemory(consumers, "consumers", "cancel");
+    }
+
+    private void checkMemory(int count, String items, String verb) throws E {
+        if (count >= UNCOUNTED_CONSUMERS && consumerMemory().isFull()) {
             throw errors.create(
                     ClientErrors.Kind.LIMIT_REACHED,
-                    "the node has no memory for more consumers, and this connection has %d: cancel unused ones"
-                            .formatted(consumers));
+                    "the node has no memory for more %s, and this connection has %d: %s unused ones"
+                            .formatted(items, count, verb));
         }
     }
 
@@ -142,22 +150,30 @@ public final class MessagingClient<E extends Exception> {
     ///
     /// @param change negative for consumers that have ended
     public void countConsumers(int change) {
+        count(change, 0);
+    }
+
+    private void count(int consumerChange, int channelChange) {
         if (closed) {
             return;
         }
-        long counted =
-                Math.max(UNCOUNTED_CONSUMERS, consumers + change)
-                        - Math.max(UNCOUNTED_CONSUMERS, consumers);
-        consumers += change;
-        if (counted != 0) {
-            consumerMemory().add(counted * CONSUMER_BYTES);
+        long before = countedBytes();
+        consumers += consumerChange;
+        channels += channelChange;
+        if (countedBytes() != before) {
+            consumerMemory().add(countedBytes() - before);
         }
     }
 
-    /// Returns the memory of the consumers and pending publishes. Any thread, where it may be stale.
+    private long countedBytes() {
+        return (Math.max(0, consumers - UNCOUNTED_CONSUMERS)
+                        + 2L * Math.max(0, channels - UNCOUNTED_CONSUMERS))
+                * CONSUMER_BYTES;
+    }
+
+    /// Returns the memory of the consumers, channels and pending publishes. Any thread, where it may be stale.
     public long heldBytes() {
-        return (long) Math.max(0, consumers - UNCOUNTED_CONSUMERS) * CONSUMER_BYTES
-                + (session instanceof QueueSession open ? open.pendingBytes() : 0);
+        return countedBytes() + (session instanceof QueueSession open ? open.pendingBytes() : 0);
     }
 
     private MemoryPool consumerMemory() {
@@ -314,7 +330,7 @@ public final class MessagingClient<E extends Exception> {
     /// @param done runs afterwards, on the event loop
     public void close(Runnable done) {
         services.quotas().releaseConnection(identity.user.name(), identity.vhost);
-        countConsumers(-consumers);
+        count(-consumers, -channels);
         closed = true;
         CompletableFuture<Void> requeued = new CompletableFuture<>();
         if (session == null) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Tests the node-wide limit on the unacked deliveries of all channels.
 class ChannelWindowTest {
 
-    private static final int MAX = 10 * ChannelWindow.STEP;
+    private static final int MAX = 5 * ChannelWindow.MIN_PER_CHANNEL;
 
     private final MemoryPool nodeLimit =
             MemoryPool.withLimit((long) MAX * ChannelWindow.DELIVERY_BYTES);
@@ -52,6 +52,34 @@ class ChannelWindowTest {
         assertThat(opened).as("both hear that there is room").hasValue(2);
         assertThat(other.tryAcquire(0)).isTrue();
         assertThat(greedy.tryAcquire(0)).isTrue();
+    }
+
+    @Test
+    void manyChannelsTakeLittleMoreThanTwiceTheLimit() {
+        int taken = 0;
+        int last = 0;
+        for (int i = 0; i < 100; i++) {
+            ConnectionWindow connection = connection();
+            last = fill(new ChannelWindow(connection, nodeLimit), connection);
+            taken += last;
+        }
+        assertThat(last).isEqualTo(ChannelWindow.STEP);
+        assertThat(taken).isLessThanOrEqualTo(2 * MAX + 100 * ChannelWindow.STEP);
+    }
+
+    @Test
+    void fetchedMessagesShareTheNodeLimit() {
+        ChannelWindow window = window();
+        int fetched = 0;
+        for (; fetched < 2 * MAX && window.mayFetch(); fetched++) {
+            window.countFetched(1);
+        }
+        assertThat(fetched).isEqualTo(MAX);
+        window.countFetched(-1);
+        assertThat(window.mayFetch()).isTrue();
+        window.close();
+        window.countFetched(-100);
+        assertThat(nodeLimit.usedBytes()).isZero();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.api.ProtocolCounters;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.ChannelWindow;
 import io.mainstay.messaging.client.DeliverySpans;
 import io.mainstay.messaging.client.SingleWriterCounter;
 import io.mainstay.messaging.client.UnackedDeliveryTable;
@@ -29,6 +30,7 @@ final class AmqpAckHandler {
     private final AmqpChannel channel;
     private final TransactionMethods transactions;
     final ProtocolCounters counters;
+    final ChannelWindow window;
     private final UnackedDeliveryTable table = new UnackedDeliveryTable();
     private final SingleWriterCounter unacked = new SingleWriterCounter();
     private final SingleWriterCounter acked = new SingleWriterCounter();
@@ -48,6 +50,7 @@ final class AmqpAckHandler {
     AmqpAckHandler(AmqpChannel channel, TransactionMethods transactions) {
         this.channel = channel;
         this.transactions = transactions;
+        this.window = channel.connection().client().newChannelWindow();
         this.counters =
                 channel.connection().shared().messaging().traffic().of(MessagingProtocol.AMQP091);
         MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
@@ -67,6 +70,9 @@ final class AmqpAckHandler {
 
     /// Counts a settlement that has taken effect, and ends the delivery's span.
     void recordSettlement(long tag, Object source, Settlement settlement) {
+        if (source instanceof QueueView) {
+            window.countFetched(-1);
+        }
         if (settlement == Settlement.ACK) {
             counters.recordAcks(
                     source instanceof ChannelConsumer consumer
@@ -88,6 +94,9 @@ final class AmqpAckHandler {
 
     /// Registers a delivery that the client must settle and returns its tag.
     long addUnacked(Object source, long sequence) {
+        if (source instanceof QueueView) {
+            window.countFetched(1);
+        }
         long tag = table.add(source, sequence);
         unacked.set(table.count());
         return tag;

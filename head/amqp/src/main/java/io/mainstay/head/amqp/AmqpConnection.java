@@ -101,7 +101,19 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public long incompleteInputBytes() {
-        return running == null ? 0 : running.partialMessageBudget().bytes();
+        return running == null
+                ? 0
+                : running.partialMessageBudget().bytes() + decoder.bufferedBytes();
+    }
+
+    @Override
+    public @Nullable MemoryPool poolToAwait() {
+        return running == null
+                ? null
+                : running.shared()
+                        .services()
+                        .quotas()
+                        .poolToAwait(incompleteInputBytes(), running.session().pendingBytes());
     }
 
     @Override

@@ -59,7 +59,7 @@ final class AmqpConsumeHandler {
         this.channel = channel;
         this.queues = queues;
         this.ackHandler = ackHandler;
-        this.window = channel.connection().client().newChannelWindow();
+        this.window = ackHandler.window;
     }
 
     void qos(AmqpMethod.BasicQos qos) throws AmqpException {
@@ -202,6 +202,12 @@ final class AmqpConsumeHandler {
                     ReplyCode.RESOURCE_LOCKED,
                     "cannot obtain access to locked %s. basic.get operations are not supported by quorum queues with single active consumer"
                             .formatted(ClientErrors.describe(queue)));
+        }
+        if (!get.noAck() && !window.mayFetch()) {
+            throw new AmqpException(
+                    ReplyCode.PRECONDITION_FAILED,
+                    "the node has no memory for more unacked messages, and this channel has %d: ack before basic.get"
+                            .formatted(ackHandler.unackedCount()));
         }
         channel.pause();
         requestGet(queue, get.noAck(), 0);

@@ -53,6 +53,10 @@ final class AmqpOpenConnection {
     private final Set<AmqpChannel> dirtyChannels = new LinkedHashSet<>();
     private int inboxMethods;
     private long inboxBytes;
+
+    /// The part of [#inboxBytes] that waits for this node and not for the client.
+    private long waitingBytes;
+
     private long unwritten;
     private boolean released;
 
@@ -212,6 +216,7 @@ final class AmqpOpenConnection {
             return;
         }
         released = true;
+        countWaiting(0);
         for (AmqpChannel channel : channels.values()) {
             channel.shutDown();
         }
@@ -254,6 +259,7 @@ final class AmqpOpenConnection {
             }
         }
         session.flush();
+        countWaiting(shared.services().alarm().isBlocked() ? inboxBytes : 0);
     }
 
     /// Whether all methods are executed and all publishes have completed.
@@ -305,6 +311,13 @@ final class AmqpOpenConnection {
     void onCommandQueued(AmqpCommand command) {
         inboxMethods++;
         inboxBytes += command.bytes();
+        countWaiting(waitingBytes + command.bytes());
+    }
+
+    private void countWaiting(long bytes) {
+        long counted = released ? 0 : bytes;
+        shared.services().quotas().waitingInput().resize(waitingBytes, counted);
+        waitingBytes = counted;
     }
 
     void onCommandDequeued(AmqpCommand command) {

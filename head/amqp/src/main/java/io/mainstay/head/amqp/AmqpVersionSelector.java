@@ -122,6 +122,11 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     }
 
     @Override
+    public @Nullable MemoryPool poolToAwait() {
+        return selected == null ? null : selected.poolToAwait();
+    }
+
+    @Override
     public long queuedOutputBytes() {
         return selected == null ? 0 : selected.queuedOutputBytes();
     }

@@ -3,6 +3,7 @@ package io.mainstay.head.messaging;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.common.Check;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
@@ -171,6 +172,15 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     public boolean failForMemory(String reason) {
         fail(new ClientException(Kind.LIMIT_REACHED, reason));
         return true;
+    }
+
+    @Override
+    public @Nullable MemoryPool poolToAwait() {
+        return listed == null ? null : listed.client.poolToAwait(incompleteInputBytes());
+    }
+
+    boolean hasWaitingFrames() {
+        return awaited > 0 || inbox != null;
     }
 
     @Override
@@ -417,6 +427,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             listed.state = blocked ? "blocked" : unblocked;
         }
         pauseReads(flow || inbox != null);
+        if (!hasWaitingFrames()) {
+            activity.countWaiting(0);
+        }
         if (!readPaused && awaited == 0) {
             activity.releaseInput(incompleteInputBytes());
         }

@@ -35,6 +35,9 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     /// Counts the largest input since frames last stopped waiting.
     final LargeBufferAccount input;
 
+    /// The size of the waiting frames, unless [#input] counts them.
+    private long waitingBytes;
+
     // Counted in checks, so that a stall of this node does not count against the client. A limit of
     // 0 is off.
     private int sendAfter;
@@ -128,6 +131,12 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     void releaseInput(long remainingBytes) {
         input.shrinkTo(remainingBytes);
+        countWaiting(0);
+    }
+
+    void countWaiting(long bytes) {
+        socket.listener().services().quotas().waitingInput().resize(waitingBytes, bytes);
+        waitingBytes = bytes;
     }
 
     void stop() {
@@ -141,7 +150,9 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        long undecodedBytes = socket.incompleteInputBytes();
         if (message instanceof ByteBuf bytes) {
+            undecodedBytes += bytes.readableBytes();
             bytesIn.add(bytes.readableBytes());
             reserveInput(bytes.readableBytes());
         }
@@ -150,6 +161,10 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
             ReferenceCountUtil.release(message);
         } else {
             context.fireChannelRead(message);
+            if (socket.hasWaitingFrames() && !socket.isClosing() && !input.isCounted()) {
+                countWaiting(
+                        waitingBytes + Math.max(0, undecodedBytes - socket.incompleteInputBytes()));
+            }
         }
     }
 

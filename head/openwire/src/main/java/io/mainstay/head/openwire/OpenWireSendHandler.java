@@ -1,5 +1,7 @@
 package io.mainstay.head.openwire;
 
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.head.openwire.wire.OpenWireBodies;
 import io.mainstay.head.openwire.wire.OpenWireId;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ProducerInfo;
@@ -26,8 +28,8 @@ final class OpenWireSendHandler {
     /// Half of a queue's deduplication window, behind which a resent message counts as stored.
     private static final int MAX_PENDING_RESENDABLE = 2_048;
 
-    /// Backpressure acts between reads, and one read may decompress to a thousand times its size.
-    private static final long MAX_PENDING_INFLATED_BYTES = 4 << 20;
+    /// A compressed body of up to this size does not wait for memory.
+    private static final int SMALL_BODY_BYTES = 4 << 10;
 
     private final OpenWireContext context;
     private final OpenWireResponder responder;
@@ -35,7 +37,6 @@ final class OpenWireSendHandler {
     private final Set<OpenWireId> producersWithWindow = new HashSet<>();
 
     private int sendsSinceIdle;
-    private long inflatedSinceIdle;
 
     OpenWireSendHandler(OpenWireContext context, OpenWireTransactions transactions) {
         this.context = context;
@@ -90,7 +91,17 @@ final class OpenWireSendHandler {
     }
 
     private void publish(OpenWireRequest request, Send send, OpenWireSendMapper mapper) {
+        MemoryPool pending = context.socket().listener().services().quotas().pendingPublishes();
+        if (pending.isOverdrawn()
+                && OpenWireBodies.inflatesBeyond(send.message(), SMALL_BODY_BYTES)) {
+            CompletableFuture<Void> room = new CompletableFuture<>();
+            pending.whenRoom(
+                    () -> room.complete(null), context.socket().listener().messageMaxBytes());
+            context.socket().await(room, _ -> publish(request, send, mapper));
+            return;
+        }
         try {
+            mapper.decodeBody();
             if (send.transaction() != OpenWireRequest.NO_TRANSACTION) {
                 addTo(
                         transactions
@@ -149,14 +160,14 @@ final class OpenWireSendHandler {
         } else {
             publisher.publish(message, done);
         }
-        limitPending(publisher, send.message().compressed() ? message.bodyBytes() : 0);
+        limitPending(publisher, send.message().compressed());
     }
 
-    private void limitPending(ClientPublisher publisher, int inflatedBytes) {
+    /// Backpressure acts between reads, and one read may decompress to a thousand times its size.
+    private void limitPending(ClientPublisher publisher, boolean wasCompressed) {
         boolean wasIdle = publisher.pendingCount() <= 1;
         sendsSinceIdle = (wasIdle ? 0 : sendsSinceIdle) + 1;
-        inflatedSinceIdle = (wasIdle ? 0 : inflatedSinceIdle) + inflatedBytes;
-        if (inflatedSinceIdle > MAX_PENDING_INFLATED_BYTES
+        if ((wasCompressed && context.client().exceedsPendingLimit())
                 || (responder.isFaultTolerant() && sendsSinceIdle >= MAX_PENDING_RESENDABLE)) {
             context.socket().await(publisher.whenIdle(), _ -> {});
         }

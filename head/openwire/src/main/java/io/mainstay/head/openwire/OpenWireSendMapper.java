@@ -37,17 +37,18 @@ final class OpenWireSendMapper {
     private final OpenWireContext context;
     private final OpenWireMessage message;
     private final Map<String, Object> properties;
-    private final byte @Nullable [] body;
+
     private final long delayMs;
     private final long periodMs;
     private final int repeats;
+    private byte @Nullable [] body;
 
     OpenWireSendMapper(OpenWireContext context, OpenWireMessage message) throws ClientException {
         this.context = context;
         this.message = message;
         try {
             properties = OpenWireValues.decodeMap(message.properties());
-            body = OpenWireBodies.toStored(message, context.socket().listener().messageMaxBytes());
+
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw invalid(malformed);
         }
@@ -89,6 +90,15 @@ final class OpenWireSendMapper {
             return number;
         } catch (NumberFormatException notANumber) {
             throw OpenWireRules.invalid(name + " must be a whole number");
+        }
+    }
+
+    /// Call it before [#compose]. The body may be a thousand times the size of the request.
+    void decodeBody() throws ClientException {
+        try {
+            body = OpenWireBodies.toStored(message, context.socket().listener().messageMaxBytes());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+            throw invalid(malformed);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.tcp;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 
@@ -16,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 /// that it has not read. Confined to the event loop.
 ///
 /// - A client with too much unread output is throttled: its socket is not read.
+/// - A client waits while the protocol has no memory for its complete requests.
 /// - While all clients together fill the pool, large requests are read one at a time.
-/// - Far above that limit, a client is closed if it adds input out of turn.
+/// - Above that limit, further clients wait. Far above it, a client is closed if it adds input out of turn.
 /// - While they hold half of it, the larger ones are closed once they have stalled
 ///   for [#STALL_SECONDS]. A client that makes progress is never closed.
 ///
@@ -53,6 +55,9 @@ final class BufferGuard extends ReadGate {
 
     private @Nullable InputThrottle throttle;
     private @Nullable Future<?> timer;
+
+    private @Nullable PoolWait poolWait;
+
     private long countedBytes;
     private long bytesAtLastProgress;
     private long lastInputBytes;
@@ -72,8 +77,21 @@ final class BufferGuard extends ReadGate {
     /// One wakeup of the event loop can read a megabyte, which is too much while memory is short.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+
+        int bytes = message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
         context.fireChannelRead(message);
-        if (pool.isFull()) {
+        if (poolWait != null && !poolWait.isWaiting() && !poolWait.covers(bytes)) {
+            poolWait.close();
+        }
+        if (poolWait == null && poolToAwait() instanceof MemoryPool requests) {
+            poolWait =
+                    new PoolWait(
+                            requests,
+                            context.executor(),
+                            () -> check(context),
+                            () -> poolWait = null);
+        }
+        if (waitsForPool() || pool.isFull()) {
             onInput(context);
         }
     }
@@ -81,6 +99,9 @@ final class BufferGuard extends ReadGate {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.fireChannelReadComplete();
+        if (poolWait != null && !poolWait.isWaiting()) {
+            poolWait.close();
+        }
         onInput(context);
     }
 
@@ -96,11 +117,7 @@ final class BufferGuard extends ReadGate {
             throttle.onInput(input > ALLOWANCE_BYTES ? input : 0);
             check(context);
         }
-        if (hasGrown
-                && input > UNCOUNTED_BYTES
-                && chargesPool
-                && memory.isExhausted()
-                && (throttle == null || !throttle.hasTurn())) {
+        if (hasGrown && input > UNCOUNTED_BYTES && isOutOfTurn()) {
             disconnect(
                     context,
                     "buffer memory is exhausted by the incomplete requests of too many clients");
@@ -121,7 +138,7 @@ final class BufferGuard extends ReadGate {
         }
         long backlog = OutputBacklog.bytesOf(channel);
         long unread = Math.max(0, backlog - connection.flowControlledBytes());
-        setPaused(context, unread > maxUnreadBytes || isWaiting());
+        setPaused(context, unread > maxUnreadBytes || isWaiting() || waitsForPool());
         long input = connection.incompleteInputBytes();
         long bytes = unread + input + connection.queuedOutputBytes();
         // A decoder doubles its buffer as it grows, so input counts twice.
@@ -138,6 +155,35 @@ final class BufferGuard extends ReadGate {
             timer = context.executor().schedule(() -> onTimer(context), 1, TimeUnit.SECONDS);
         }
         return bytes;
+    }
+
+    private @Nullable MemoryPool poolToAwait() {
+        if (isNewcomerToCrowd() && connection.incompleteInputBytes() >= UNCOUNTED_BYTES / 2) {
+            return pool;
+        }
+        return connection.poolToAwait();
+    }
+
+    /// Such a connection holds nothing in the pool, so it can wait for those that do.
+    private boolean isNewcomerToCrowd() {
+        return chargesPool && countedBytes == 0 && memory.isCrowded();
+    }
+
+    /// Whether the next read must be short. Otherwise each of thousands of connections would take a
+    /// whole buffer before it is paused or closed.
+    boolean needsShortRead() {
+        if (poolWait != null && !poolWait.isWaiting()) {
+            return false;
+        }
+        return isNewcomerToCrowd() || isOutOfTurn() || connection.poolToAwait() != null;
+    }
+
+    private boolean isOutOfTurn() {
+        return chargesPool && memory.isExhausted() && (throttle == null || !throttle.hasTurn());
+    }
+
+    private boolean waitsForPool() {
+        return poolWait != null && poolWait.isWaiting();
     }
 
     private boolean isWaiting() {
@@ -219,6 +265,9 @@ final class BufferGuard extends ReadGate {
         }
         if (throttle != null) {
             throttle.stop();
+        }
+        if (poolWait != null) {
+            poolWait.close();
         }
         count(0);
     }

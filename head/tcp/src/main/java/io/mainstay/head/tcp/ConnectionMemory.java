@@ -73,10 +73,22 @@ final class ConnectionMemory {
 
     /// Whether the pool is so far above its limit that no connection may add input out of turn.
     boolean isExhausted() {
+        return exceedsLimit(1);
+    }
+
+    /// Whether the pool is halfway between full and [exhausted][#isExhausted].
+    boolean isCrowded() {
+        return exceedsLimit(0.5);
+    }
+
+    private boolean exceedsLimit(double partOfExcess) {
         long limitBytes = held.limitBytes();
         double share = (double) limitBytes / allHeld.limitBytes();
         return held.usedBytes()
-                > limitBytes + share * Math.max(MIN_EXCESS_BYTES, directBytes / EXCESS_DIVISOR);
+                > limitBytes
+                        + partOfExcess
+                                * share
+                                * Math.max(MIN_EXCESS_BYTES, directBytes / EXCESS_DIVISOR);
     }
 
     /// Returns the queue in which connections wait for their turn while that pool is full.

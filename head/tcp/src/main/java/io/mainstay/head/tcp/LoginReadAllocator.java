@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
+import java.util.function.BooleanSupplier;
+
 /// Sizes the reads of one socket, and keeps them small until its client has logged in. A connection
 /// that [LoginGuard] pauses has therefore read little beyond its allowance. Confined to the event
 /// loop.
@@ -16,10 +18,18 @@ final class LoginReadAllocator extends AdaptiveRecvByteBufAllocator {
     /// Large enough that most large frames arrive in one read, which avoids copying them.
     private static final int MAX_READ_BYTES = 256 << 10;
 
+    private static final int SHORT_READ_BYTES = 2 << 10;
+
     private int maxBytes = FIRST_READ_BYTES;
+    private BooleanSupplier needsShortRead = () -> false;
 
     LoginReadAllocator() {
         super(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
+    }
+
+    /// See [BufferGuard#needsShortRead].
+    void shortenWhile(BooleanSupplier condition) {
+        needsShortRead = condition;
     }
 
     void onLoggedIn() {
@@ -42,7 +52,8 @@ final class LoginReadAllocator extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            return allocator.ioBuffer(Math.min(guess(), maxBytes));
+            return allocator.ioBuffer(
+                    Math.min(guess(), needsShortRead.getAsBoolean() ? SHORT_READ_BYTES : maxBytes));
         }
 
         @Override

@@ -47,6 +47,12 @@ public interface TcpConnection {
         return null;
     }
 
+    /// Returns the pool that must have room before more input is read, if there is one. Called after
+    /// each read from the socket. The pool must empty without further input.
+    default @Nullable MemoryPool poolToAwait() {
+        return null;
+    }
+
     /// Returns the unread output above which the client's input is not read. The server's own limit
     /// applies if it is lower. It is high, because some clients do not read while they write.
     default long maxUnreadBytes() {

@@ -277,6 +277,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (!connection.isStreaming()) {
             BufferGuard guard = new BufferGuard(name, connection, memory);
             trafficOf(channel).countMemory(guard::chargedBytes);
+            reads.shortenWhile(guard::needsShortRead);
             channel.pipeline().addLast(guard);
         }
         connection.addHandlers(channel.pipeline());

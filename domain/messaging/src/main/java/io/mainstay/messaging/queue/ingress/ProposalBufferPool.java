@@ -12,6 +12,12 @@ import java.util.ArrayDeque;
 /// Thread-safe.
 public final class ProposalBufferPool {
 
+    /// A larger array would take two regions of G1.
+    private static final int LARGE_BYTES = (1 << 20) - 64;
+
+    /// The size of the commands, with their headers, that fit a large buffer.
+    static final int MAX_BATCH_BYTES = LARGE_BYTES - Proposal.ENTRY_HEADER_BYTES;
+
     /// The capacity of a small buffer, which holds a few messages.
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -23,13 +29,15 @@ public final class ProposalBufferPool {
     private static final int MAX_SMALL = 64;
 
     private final SizeClass small = new SizeClass(SMALL_BYTES, MAX_SMALL);
-    private final SizeClass large = new SizeClass(Proposal.MAX_BUFFER_BYTES, MAX_LARGE);
+    private final SizeClass large = new SizeClass(LARGE_BYTES, MAX_LARGE);
 
     /// Returns the most recently released buffer, or a new one.
     ///
-    /// @param bytes the minimum capacity for commands, including their headers; a large buffer fits
-    ///     any proposal
+    /// @param bytes the minimum capacity for commands, including their headers
     ByteBuffer acquire(int bytes) {
+        if (bytes > MAX_BATCH_BYTES) {
+            return ByteBuffer.allocate(Proposal.MAX_BUFFER_BYTES);
+        }
         return (bytes <= SMALL_BYTES - Proposal.ENTRY_HEADER_BYTES ? small : large).acquire();
     }
 

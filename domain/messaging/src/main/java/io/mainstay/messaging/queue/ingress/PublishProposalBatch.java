@@ -54,11 +54,16 @@ final class PublishProposalBatch implements Proposal.Completion {
         this.proposal = new Proposal(Durability.LEADER_MEMORY, this, buffer);
     }
 
+    boolean fits(int bytes) {
+        return proposal.bytes() + Proposal.COMMAND_HEADER_BYTES + bytes
+                <= ProposalBufferPool.MAX_BATCH_BYTES;
+    }
+
     /// Adds a command of `bytes` bytes, which must fit in the [#proposal]. The caller must write it
     /// to the returned buffer at once.
     ByteBuffer begin(int version, int bytes) {
         if (!proposal.hasCapacity(bytes)) {
-            moveTo(buffers.acquire(Proposal.MAX_BYTES));
+            moveTo(buffers.acquire(proposal.bytes() + Proposal.COMMAND_HEADER_BYTES + bytes));
         }
         return proposal.addInPlace(MachineId.QUEUES, version, bytes);
     }

@@ -246,7 +246,7 @@ public final class QueueIngress {
     /// Returns a batch with space for a command of this size. The caller holds `lock`.
     private PublishProposalBatch batchWithSpace(int bytes) {
         PublishProposalBatch batch = openBatch;
-        if (batch == null || !batch.proposal.fits(bytes + QueueCommandCodec.NUMBERED_BYTES)) {
+        if (batch == null || !batch.fits(bytes + QueueCommandCodec.NUMBERED_BYTES)) {
             if (batch != null) {
                 fullBatches.add(batch);
             }

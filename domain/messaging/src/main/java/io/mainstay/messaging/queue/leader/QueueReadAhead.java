@@ -31,12 +31,6 @@ final class QueueReadAhead {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReadAhead.class);
     private static final int READ_AHEAD_MESSAGES = 1_024;
     private static final long READ_AHEAD_BYTES = 1 << 20;
-    private static final int LARGE_BYTES = 64 << 10;
-
-    /// The read-ahead limits are divided by these under high and critical memory pressure.
-    private static final int HIGH_PRESSURE_DIVISOR = 8;
-
-    private static final int CRITICAL_PRESSURE_DIVISOR = 128;
 
     /// Consumers that scan at different positions keep this many batches between them.
     private static final int SCAN_BATCHES = 4;
@@ -108,7 +102,7 @@ final class QueueReadAhead {
     }
 
     private void fetchFrom(long first, LongUnaryOperator nextFrom) {
-        int divisor = pressureDivisor();
+        int divisor = dispatcher.memory().readAheadDivisor();
         List<Long> batch = new ArrayList<>();
         long bytes = 0;
         for (long sequence = nextFrom.applyAsLong(first);
@@ -146,8 +140,9 @@ final class QueueReadAhead {
     /// otherwise stay for as long as the consumers stall.
     void evictLargeUnderPressure() {
         if (!fetched.isEmpty() && dispatcher.memory().pressure() != QueueMemory.Pressure.NORMAL) {
+            long maxBytes = dispatcher.memory().maxWaitingBytes();
             fetched.entrySet().stream()
-                    .filter(each -> each.getValue().capacity() > LARGE_BYTES)
+                    .filter(each -> each.getValue().capacity() > maxBytes)
                     .map(Map.Entry::getKey)
                     .toList()
                     .forEach(this::evict);
@@ -180,16 +175,8 @@ final class QueueReadAhead {
         return message.capacity() + HeapSize.paddingOf(message.capacity()) + OVERHEAD_BYTES;
     }
 
-    private int pressureDivisor() {
-        return switch (dispatcher.memory().pressure()) {
-            case NORMAL -> 1;
-            case HIGH -> HIGH_PRESSURE_DIVISOR;
-            case CRITICAL -> CRITICAL_PRESSURE_DIVISOR;
-        };
-    }
-
     private void fetch() {
-        int divisor = pressureDivisor();
+        int divisor = dispatcher.memory().readAheadDivisor();
         List<Long> upcoming =
                 queue.upcoming(READ_AHEAD_MESSAGES / divisor, READ_AHEAD_BYTES / divisor);
         Set<Long> next = new HashSet<>(upcoming);

@@ -282,6 +282,7 @@ class StreamQueue extends AbstractLeaderQueue {
         StreamReader reader = readers.remove(consumer);
         if (reader != null) {
             runQueue.remove(reader);
+            reader.close();
         }
         return true;
     }
@@ -379,6 +380,7 @@ class StreamQueue extends AbstractLeaderQueue {
             reader.consumer.notifyCancelled(
                     rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
             dispatcher.markForFlush(reader.consumer.outbox);
+            reader.close();
         }
         runQueue.clear();
         readers.clear();

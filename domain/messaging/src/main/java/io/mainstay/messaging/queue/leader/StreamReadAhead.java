@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.kernel.tier.RemoteReadException;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.state.EntryBlock;
@@ -31,6 +32,9 @@ final class StreamReadAhead {
     /// A message is skipped after this many failed reads.
     private static final int MAX_ATTEMPTS = 3;
 
+    /// The heap overhead per message.
+    private static final int OVERHEAD_BYTES = 128;
+
     private static final long[] NO_CHUNKS = new long[0];
 
     private final QueueDispatcher dispatcher;
@@ -41,7 +45,9 @@ final class StreamReadAhead {
     private final ArrayDeque<StoredMessage> fetched = new ArrayDeque<>();
 
     private long firstOffset;
+    private long heldBytes;
     private boolean fetching;
+    private boolean closed;
     private @Nullable EntryBlock block;
     private int batchMessages = INITIAL_BATCH_MESSAGES;
     private int failures;
@@ -87,7 +93,7 @@ final class StreamReadAhead {
     /// Removes the message from [#peek] after it was delivered.
     void advance(long offset) {
         if (!fetched.isEmpty() && firstOffset == offset) {
-            fetched.remove();
+            count(-heapBytes(fetched.remove()));
             firstOffset++;
         }
     }
@@ -95,6 +101,29 @@ final class StreamReadAhead {
     /// Drops the loaded messages, which [#peek] then reads again.
     void evictAll() {
         fetched.clear();
+        count(-heldBytes);
+    }
+
+    /// Whether it holds more than may wait for a stalled consumer.
+    boolean isExcessive() {
+        return heldBytes > 0 && heldBytes > dispatcher.memory().maxWaitingBytes();
+    }
+
+    /// Also discards the result of a read in progress.
+    void close() {
+        closed = true;
+        evictAll();
+    }
+
+    private void count(long change) {
+        if (change != 0) {
+            heldBytes += change;
+            dispatcher.memory().add(change);
+        }
+    }
+
+    private static long heapBytes(StoredMessage message) {
+        return HeapSize.ofBytes(message.bytes().remaining()) + OVERHEAD_BYTES;
     }
 
     private void fetch(PriorityLevel level, long offset) {
@@ -102,7 +131,7 @@ final class StreamReadAhead {
         EntryBlock entries = known == null || offset >= known.end() ? level.blockOf(offset) : known;
         block = entries;
         int max = batchMessages;
-        long maxBytes = queue.readAheadBytes();
+        long maxBytes = Math.min(queue.readAheadBytes(), dispatcher.memory().maxWaitingBytes() / 2);
         fetching = true;
         queue.scheduleRead(() -> read(entries, offset, max, maxBytes, false));
     }
@@ -152,6 +181,9 @@ final class StreamReadAhead {
         if (!remote) {
             queue.onReadCompleted();
         }
+        if (closed) {
+            return;
+        }
         queue.markRunnable(reader);
         PriorityLevel level = queue.level();
         if (level == null || level.floor() > offset) {
@@ -159,6 +191,7 @@ final class StreamReadAhead {
             block = null;
         } else if (!found.messages.isEmpty()) {
             fetched.addAll(found.messages);
+            count(found.messages.stream().mapToLong(StreamReadAhead::heapBytes).sum());
             firstOffset = offset;
             failures = 0;
             batchMessages = Math.min(MAX_BATCH_MESSAGES, batchMessages * 2);

@@ -27,7 +27,7 @@ final class StreamReader {
     /// The next offset to deliver, unless retention removes it first.
     private long next;
 
-    /// Whether the last message was large. Such messages are read only when the consumer has
+    /// Whether the last message was large, for the memory that is left. Such messages are read only when the consumer has
     /// capacity, because each stalled reader would keep one in the heap.
     private boolean expectsLarge;
 
@@ -54,7 +54,7 @@ final class StreamReader {
             }
             StoredMessage message = readAhead.peek(level, next);
             if (message != null) {
-                expectsLarge = message.bodyBytes() > LARGE_BYTES;
+                expectsLarge = message.bodyBytes() > LARGE_BYTES || readAhead.isExcessive();
             }
             if (message != null && consumer.hasSelector()) {
                 skipBudget -= consumer.scanCost(message);
@@ -75,7 +75,7 @@ final class StreamReader {
             next++;
             count++;
         }
-        if (expectsLarge && skipBudget > 0 && count < max) {
+        if ((expectsLarge || readAhead.isExcessive()) && skipBudget > 0 && count < max) {
             readAhead.evictAll();
         }
         if (next >= level.tail() || !isBelowPrefetch() || !consumer.hasCredit()) {
@@ -104,6 +104,10 @@ final class StreamReader {
             }
         }
         consumer.unackedCount = unacked.size();
+    }
+
+    void close() {
+        readAhead.close();
     }
 
     /// Skips a message that cannot be read.

@@ -235,6 +235,7 @@ final class RemoteConsumer implements QueueConsumer {
     }
 
     void onBatchEnd() {
+        sendCreditFrom(RemoteDeliveryWindow.CREDIT_BYTES);
         if (needsFlush) {
             needsFlush = false;
             listener.onDeliveryBatchEnd();
@@ -280,7 +281,11 @@ final class RemoteConsumer implements QueueConsumer {
         credit--;
         listener.onDelivery(this, delivery);
         forwardedBytes += RemoteDeliveryWindow.cost(delivery.message().bodyBytes());
-        if (forwardedBytes >= RemoteDeliveryWindow.CREDIT_BYTES) {
+        sendCreditFrom(RemoteDeliveryWindow.SMALL_WINDOW_BYTES);
+    }
+
+    private void sendCreditFrom(long minBytes) {
+        if (forwardedBytes >= minBytes) {
 
             channel.send(new SessionRequest.Credit(number, forwardedBytes));
             forwardedBytes = 0;

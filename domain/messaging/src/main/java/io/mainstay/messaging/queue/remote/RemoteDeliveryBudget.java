@@ -10,7 +10,7 @@ import io.mainstay.messaging.client.LargeDeliveryWindow;
 /// @param ahead for deliveries that may have to wait on the consumer's node
 /// @param maxAheadBytes the limit of `ahead` that the smallest node can bear
 /// @param transfers for deliveries that the consumer's node has granted
-/// @param smallBodyBytes the max body that a consumer without a backlog gets regardless of memory
+/// @param smallBodyBytes the max body that a consumer without a backlog gets from an exhausted budget
 public record RemoteDeliveryBudget(
         MemoryPool ahead, long maxAheadBytes, MemoryPool transfers, int smallBodyBytes) {
 

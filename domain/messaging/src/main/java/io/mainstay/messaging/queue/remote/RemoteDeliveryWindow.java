@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// delivery of any size. Thread-safe.
 ///
 /// All windows of a leader share a [RemoteDeliveryBudget]. When that is exhausted, a consumer gets
-/// only [#CREDIT_BYTES] of small messages at a time, and a large one after a round trip:
+/// only [#SMALL_WINDOW_BYTES] of small messages at a time, at twice the budget only [#CREDIT_BYTES],
+/// and a larger message after a round trip:
 ///
 /// ```
 /// leader: Offer(size) → consumer's node: acquires the consumer's window → Grant → leader: Delivered
@@ -18,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class RemoteDeliveryWindow implements DeliveryWindow {
     static final long MAX_BYTES = 1 << 20;
 
-    /// The consumer's node sends credit at the latest when it has forwarded this much.
-    static final long CREDIT_BYTES = 32 << 10;
+    /// The consumer's node sends credit at the end of a batch once it has forwarded this much.
+    static final long CREDIT_BYTES = 4 << 10;
+
+    /// It also sends credit within a batch, whenever it has forwarded this much.
+    static final long SMALL_WINDOW_BYTES = 32 << 10;
 
     /// The overhead per delivery, in addition to its body.
     private static final int OVERHEAD_BYTES = 256;
@@ -91,9 +95,18 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
             return isAdmitted;
         }
         boolean hasBacklog = bytes >= CREDIT_BYTES;
-        if ((!hasBacklog && bodyBytes <= shared.budget.smallBodyBytes())
-                || (shared.budget.ahead().usedBytes() + cost <= shared.budget.maxAheadBytes()
+        boolean isSmall = bodyBytes <= shared.budget.smallBodyBytes();
+        long usedBytes = shared.budget.ahead().usedBytes();
+        if ((!hasBacklog && isSmall && cost <= CREDIT_BYTES)
+                || (usedBytes + cost <= shared.budget.maxAheadBytes()
                         && shared.ahead.tryAdd(cost))) {
+            return true;
+        }
+        if (bytes < SMALL_WINDOW_BYTES
+                && isSmall
+                && usedBytes / 2 < shared.budget.maxAheadBytes()
+                && !shared.budget.ahead().isOverdrawn()) {
+            shared.ahead.add(cost);
             return true;
         }
         if (hasBacklog) {

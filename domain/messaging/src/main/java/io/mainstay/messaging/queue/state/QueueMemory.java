@@ -42,6 +42,24 @@ public final class QueueMemory {
         return current <= 2 * budgetBytes ? Pressure.HIGH : Pressure.CRITICAL;
     }
 
+    /// Returns the number by which the size of a read-ahead is divided.
+    public int readAheadDivisor() {
+        return switch (pressure()) {
+            case NORMAL -> 1;
+            case HIGH -> 8;
+            case CRITICAL -> 128;
+        };
+    }
+
+    /// Returns the size of the loaded messages that may wait for a stalled consumer.
+    public long maxWaitingBytes() {
+        return switch (pressure()) {
+            case NORMAL -> Long.MAX_VALUE;
+            case HIGH -> 64 << 10;
+            case CRITICAL -> 8 << 10;
+        };
+    }
+
     /// Returns the bytes currently in use.
     public long used() {
         return pool.usedBytes();

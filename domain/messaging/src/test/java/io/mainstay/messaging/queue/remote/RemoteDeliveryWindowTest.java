@@ -49,11 +49,24 @@ class RemoteDeliveryWindowTest {
         Leader reading = new Leader();
         for (int round = 0; round < 3; round++) {
             long bytes = reading.fill(1_000);
-            assertThat(bytes).isGreaterThanOrEqualTo(RemoteDeliveryWindow.CREDIT_BYTES);
+            assertThat(bytes).isGreaterThanOrEqualTo(RemoteDeliveryWindow.SMALL_WINDOW_BYTES);
             assertThat(reading.window.addCredit(bytes)).isTrue();
         }
         stalled.forEach(each -> each.window.close());
         assertThat(budget.ahead().usedBytes()).isZero();
+    }
+
+    @Test
+    void thousandsOfStalledConsumersTakeLittleMoreThanTwiceTheLimit() {
+        List<Leader> stalled = Stream.generate(Leader::new).limit(2_000).toList();
+        assertThat(stalled.stream().mapToLong(each -> each.fill(60_000)).sum())
+                .isLessThan(9L * MIB);
+
+        Leader reading = new Leader();
+        assertThat(reading.fill(1_000)).isBetween(RemoteDeliveryWindow.CREDIT_BYTES, 8L << 10);
+        Leader waiting = stalled.getLast();
+        assertThat(waiting.window.onGranted(waiting.offer)).isTrue();
+        assertThat(waiting.window.tryAcquire(60_000)).isTrue();
     }
 
     @Test

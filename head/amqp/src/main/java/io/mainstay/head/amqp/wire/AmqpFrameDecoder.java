@@ -123,4 +123,8 @@ public final class AmqpFrameDecoder extends ByteToMessageDecoder {
         phase = Phase.BROKEN;
         listener.onFrameError(new AmqpException(ReplyCode.FRAME_ERROR, message));
     }
+
+    public int bufferedBytes() {
+        return actualReadableBytes();
+    }
 }

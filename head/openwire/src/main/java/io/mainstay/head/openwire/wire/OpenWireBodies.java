@@ -37,6 +37,20 @@ public final class OpenWireBodies {
         };
     }
 
+    /// Whether the body is compressed, and either larger than this or malformed.
+    public static boolean inflatesBeyond(OpenWireMessage message, int bytes) {
+        try {
+            if (message.compressed()
+                    && message.content() instanceof byte[] content
+                    && content.length > 0) {
+                inflate(message.bodyType(), content, bytes);
+            }
+            return false;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException tooLarge) {
+            return true;
+        }
+    }
+
     private static byte @Nullable [] toUtf8(ByteBuf content) {
         int length = content.isReadable() ? content.readInt() : -1;
         if (length < 0) {

@@ -1,0 +1,312 @@
+package io.mainstay.it.memory;
+
+import static io.mainstay.it.memory.FullStores.TIMEOUT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mainstay.common.memory.StoreKind;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+
+import jakarta.jms.BytesMessage;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Each client asks for little, or sends little, but together they ask for more than the heap.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class ManyClientsMemoryTest {
+
+    @TempDir Path home;
+
+    private final FullStores stores = new FullStores();
+    private final List<AutoCloseable> clients = new ArrayList<>();
+    private NodeProcess node;
+
+    @BeforeEach
+    void start() {
+        node = NodeProcess.start(JavaProcess.sameJava(), FullStores.jvmFlags(256, "G1"), home);
+    }
+
+    @AfterEach
+    void othersStillWork() throws Exception {
+        try (NodeProcess stopped = node) {
+            stores.assertOthersWork(node);
+            assertThat(stopped.process().log()).doesNotContain("OutOfMemory", "Memory is low");
+            for (AutoCloseable client : clients) {
+                client.close();
+            }
+            Conditions.await("empty buffers", TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
+        }
+    }
+
+    private Connection connectAmqp() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(node.address());
+        factory.setPort(node.amqpPort());
+        factory.setAutomaticRecoveryEnabled(false);
+        Connection connection = factory.newConnection();
+        clients.add(connection::abort);
+        return connection;
+    }
+
+    private Socket connect(String listener) throws IOException {
+        Socket socket = new Socket();
+        clients.add(socket);
+        socket.setReceiveBufferSize(8 << 10);
+        socket.setSoTimeout(StoreClient.TIMEOUT_MS);
+        socket.connect(new InetSocketAddress(node.address(), node.port(listener)));
+        return socket;
+    }
+
+    private Socket connectStomp() throws IOException {
+        Socket socket = connect("stomp");
+        send(socket, "CONNECT\naccept-version:1.2\nhost:/\nlogin:guest\npasscode:guest\n\n\0");
+        assertThat(readFrame(socket)).startsWith("CONNECTED");
+        return socket;
+    }
+
+    private static void send(Socket socket, String frames) throws IOException {
+        socket.getOutputStream().write(frames.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String readFrame(Socket socket) throws IOException {
+        StringBuilder frame = new StringBuilder();
+        InputStream in = socket.getInputStream();
+        for (int next = in.read(); next > 0; next = in.read()) {
+            frame.append((char) next);
+        }
+        return frame.toString().strip();
+    }
+
+    /// The paused node finds the bytes in all its sockets.
+    private void sendAtOnce(List<Socket> sockets, byte[] bytes) throws Exception {
+        signal("STOP");
+        try {
+            for (Socket socket : sockets) {
+                socket.getOutputStream().write(bytes);
+            }
+        } finally {
+            signal("CONT");
+        }
+    }
+
+    private void signal(String name) throws Exception {
+        assertThat(
+                        new ProcessBuilder("sh", "-c", "kill -" + name + " " + node.process().pid())
+                                .start()
+                                .waitFor())
+                .isZero();
+    }
+
+    @Test
+    void thousandsPublishAtTheSameInstant() throws Exception {
+        Channel channel = connectAmqp().createChannel();
+        channel.queueDeclare("burst", true, false, false, null);
+        List<Socket> publishers = new ArrayList<>();
+        for (int i = 0; i < 4_000; i++) {
+            publishers.add(connectStomp());
+        }
+        String message =
+                "SEND\ndestination:/amq/queue/burst\npersistent:true\nreceipt:1\n\n"
+                        + "x".repeat(60_000)
+                        + "\0";
+
+        sendAtOnce(publishers, message.getBytes(StandardCharsets.US_ASCII));
+
+        for (Socket publisher : publishers) {
+            assertThat(readFrame(publisher)).startsWith("RECEIPT");
+        }
+        assertThat(channel.messageCount("burst")).isEqualTo(4_000);
+    }
+
+    @Test
+    void thousandsOfAmqpClientsPublishAtTheSameInstant() throws Exception {
+        Channel channel = connectAmqp().createChannel();
+        channel.queueDeclare("burst", true, false, false, null);
+        channel.queueBind("burst", "amq.fanout", "");
+        List<Socket> publishers = new ArrayList<>();
+        for (int i = 0; i < 4_000; i++) {
+            Socket socket = connect("amqp");
+            AmqpBytes.logIn(socket);
+            socket.getOutputStream().write(new AmqpBytes().open().toArray());
+            publishers.add(socket);
+        }
+
+        sendAtOnce(publishers, new AmqpBytes().publish("amq.fanout", 1, 60_000, 60_000).toArray());
+
+        Conditions.await("all messages", TIMEOUT, () -> channel.messageCount("burst") == 4_000);
+    }
+
+    @Test
+    void smallTransactionsAreRejectedWhenTheirSumIsTooLarge() throws Exception {
+        String frames =
+                "BEGIN\ntransaction:t\n\n\0SEND\ndestination:/queue/q\ntransaction:t\nreceipt:1\n\n"
+                        + "x".repeat(400_000)
+                        + "\0";
+        List<String> responses = new ArrayList<>();
+        for (int i = 0; i < 700; i++) {
+            Socket socket = connectStomp();
+            send(socket, frames);
+            responses.add(readFrame(socket));
+        }
+
+        assertThat(responses.subList(0, 50)).allMatch(frame -> frame.startsWith("RECEIPT"));
+        assertThat(responses.getLast())
+                .startsWith("ERROR")
+                .contains("the open transactions of all connections");
+    }
+
+    @Test
+    void compressedBodiesAreInflatedAsMemoryAllows() throws Exception {
+        var factory =
+                new ActiveMQConnectionFactory(
+                        "tcp://" + node.address() + ":" + node.port("openwire"));
+        factory.setUseCompression(true);
+        CyclicBarrier together = new CyclicBarrier(40);
+        List<Callable<Void>> sends = new ArrayList<>();
+        for (int i = 0; i < together.getParties(); i++) {
+            var connection = factory.createConnection("guest", "guest");
+            clients.add(connection);
+            Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            MessageProducer producer = session.createProducer(session.createQueue("zeros"));
+            BytesMessage message = session.createBytesMessage();
+            message.writeBytes(new byte[12 << 20]);
+            sends.add(
+                    () -> {
+                        together.await();
+                        producer.send(message);
+                        return null;
+                    });
+        }
+
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (Future<Void> send : threads.invokeAll(sends, 2, TimeUnit.MINUTES)) {
+                send.get();
+            }
+        }
+        assertThat(connectAmqp().createChannel().messageCount("zeros")).isEqualTo(40);
+    }
+
+    @Test
+    void stalledStreamReadersDropTheirReadAhead() throws Exception {
+        Channel publisher = connectAmqp().createChannel();
+        publisher.queueDeclare("events", true, false, false, Map.of("x-queue-type", "stream"));
+        publisher.confirmSelect();
+        // More than the cache of the latest messages holds.
+        for (int i = 0; i < 1_000; i++) {
+            publisher.basicPublish("", "events", null, new byte[50_000]);
+        }
+        publisher.waitForConfirmsOrDie(StoreClient.TIMEOUT_MS);
+
+        Connection connection = connectAmqp();
+        CountDownLatch firstMessages = new CountDownLatch(5_000);
+        for (int i = 0; i < 50; i++) {
+            Channel channel = connection.createChannel();
+            channel.basicQos(1);
+            for (int j = 0; j < 100; j++) {
+                channel.basicConsume(
+                        "events",
+                        false,
+                        Map.of("x-stream-offset", "first"),
+                        (_, _) -> firstMessages.countDown(),
+                        _ -> {});
+            }
+        }
+        assertThat(firstMessages.await(2, TimeUnit.MINUTES)).isTrue();
+
+        Channel reader = connectAmqp().createChannel();
+        CountDownLatch all = new CountDownLatch(1_000);
+        reader.basicQos(10);
+        reader.basicConsume(
+                "events",
+                false,
+                Map.of("x-stream-offset", "first"),
+                (_, delivery) -> {
+                    reader.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
+                    all.countDown();
+                },
+                _ -> {});
+        assertThat(all.await(2, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void channelsAreCountedAndThenRejected() throws Exception {
+        long idleBytes = FullStores.liveBytes(node);
+        Connection first = connectAmqp();
+        for (int i = 0; i < 2_000; i++) {
+            first.createChannel();
+        }
+        for (int connections = 0; connections < 4; connections++) {
+            Connection connection = connectAmqp();
+            for (int i = 0; i < 2_000; i++) {
+                connection.createChannel();
+            }
+        }
+        assertThat(FullStores.liveBytes(node) - idleBytes)
+                .isLessThan(FullStores.bytes(node, "buffers.usedBytes") * 11 / 10);
+
+        assertThatThrownBy(
+                        () -> {
+                            for (int connections = 0; connections < 20; connections++) {
+                                Connection connection = connectAmqp();
+                                for (int i = 0; i < 2_000; i++) {
+                                    connection.createChannel();
+                                }
+                            }
+                        })
+                .hasStackTraceContaining("no memory for more channels");
+        assertThat(first.isOpen()).isTrue();
+    }
+
+    /// The scripts are so much work that they cause a snapshot.
+    @Test
+    void scriptsRewriteTheKeysOfAFullHeap() throws Exception {
+        int keys = stores.fill(StoreKind.KEYS, node);
+        stores.fill(StoreKind.ZNODES, node);
+        String script =
+                "#!lua flags=allow-oom\nfor i = ARGV[1], ARGV[1] + 299 do redis.call('set', 'large-' .. i, string.rep('y', 49000) .. i) end return 1";
+        try (Jedis redis = new Jedis(node.address(), node.port("redis"), StoreClient.TIMEOUT_MS)) {
+            for (int round = 0; !node.process().log().contains("restarting a snapshot"); round++) {
+                assertThat(round).as("rounds without a snapshot").isLessThan(150);
+                Pipeline pipeline = redis.pipelined();
+                for (int i = 0; i < 8; i++) {
+                    pipeline.eval(script, 0, Integer.toString(i % 4 * (keys - 310) / 3));
+                }
+                assertThat(pipeline.syncAndReturnAll()).containsOnly(1L);
+            }
+        }
+    }
+}
