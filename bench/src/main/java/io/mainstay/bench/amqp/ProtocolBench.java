@@ -52,6 +52,13 @@ public final class ProtocolBench implements Callable<Integer> {
     @Option(names = "--node-only", description = "Skip RabbitMQ and ActiveMQ")
     private boolean nodeOnly;
 
+    @Option(
+            names = "--baseline",
+            paramLabel = "JAR",
+            description =
+                    "The lib/mainstay-server-VERSION.jar of another release, to compare with this one")
+    private String baseline = "";
+
     private record Target(String name, ProtocolLoad load, Callable<Double> cpuSeconds) {}
 
     private final List<Target> targets = new ArrayList<>();
@@ -62,7 +69,11 @@ public final class ProtocolBench implements Callable<Integer> {
         Path directory = Files.createTempDirectory("mainstay-bench");
         System.out.println("Starting the servers; logs: " + directory);
         try {
-            startNode(directory);
+            startNode("Mainstay", serverClasspath, directory);
+            if (!baseline.isEmpty()) {
+                startNode(
+                        "baseline", baseline, Files.createDirectory(directory.resolve("baseline")));
+            }
             if (!nodeOnly) {
                 startPeers(directory);
             }
@@ -80,21 +91,21 @@ public final class ProtocolBench implements Callable<Integer> {
         return 0;
     }
 
-    private void startNode(Path directory) throws Exception {
+    private void startNode(String name, String classpath, Path directory) throws Exception {
         int amqpPort = ServerProcess.freePort();
         ServerProcess node =
                 ServerProcess.startNode(
                         java,
-                        serverClasspath,
+                        classpath,
                         directory,
                         "openwire",
                         "amqp.port=" + amqpPort,
                         "kafka.port=0",
                         "zookeeper.port=0");
         Callable<Double> cpu = register(node);
-        add("Mainstay OpenWire", Protocol.OPENWIRE, node.port(), cpu);
-        add("Mainstay 1.0", Protocol.AMQP_10, amqpPort, cpu);
-        add("Mainstay 0-9-1", Protocol.AMQP_091, amqpPort, cpu);
+        add(name + " OpenWire", Protocol.OPENWIRE, node.port(), cpu);
+        add(name + " 1.0", Protocol.AMQP_10, amqpPort, cpu);
+        add(name + " 0-9-1", Protocol.AMQP_091, amqpPort, cpu);
     }
 
     private void startPeers(Path directory) throws Exception {
