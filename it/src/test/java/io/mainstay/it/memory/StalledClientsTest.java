@@ -145,7 +145,10 @@ class StalledClientsTest {
             client.subscribe(
                     "other", 2, (_, message) -> received.complete(message.getPayload().length));
             client.publish("other", new byte[500_000], 2, false);
-            assertThat(received).succeedsWithin(TIMEOUT.multipliedBy(5)).isEqualTo(500_000);
+            assertThat(received).succeedsWithin(TIMEOUT).isEqualTo(500_000);
+            assertThat(node.process().log())
+                    .as("devices that hold memory")
+                    .doesNotContain("has stopped reading");
             client.disconnect();
             assertThat(node.process().log()).doesNotContain("OutOfMemory", "Memory is low");
         } finally {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /// The operations of one connection, for the protocols that only translate frames: AMQP 1.0, OpenWire, STOMP and MQTT. It authorizes each request and enforces all limits.
@@ -46,6 +47,9 @@ public final class BrokerClient {
     private volatile @Nullable ClientPublisher publisher;
     private @Nullable ChannelWindow window;
     private ClientTransaction.@Nullable Budget transactions;
+    private volatile boolean sendsOneLarge;
+    private volatile boolean isSendBlocked;
+    private final AtomicBoolean awaitsLargeSend = new AtomicBoolean();
     private int channels;
     private int wakeups;
     private boolean consumersStopped;
@@ -237,6 +241,34 @@ public final class BrokerClient {
         return window;
     }
 
+    /// For a protocol that keeps a delivery until the client has acked earlier ones. The connection then
+    /// takes a large message only if it can send it, so that a client that stops acking holds none.
+    ///
+    /// @param isBlocked whether a further large message would wait for the client
+    public void setSendBlocked(boolean isBlocked) {
+        if (!sendsOneLarge || isSendBlocked != isBlocked) {
+            sendsOneLarge = true;
+            isSendBlocked = isBlocked;
+            resumeLargeSends();
+        }
+    }
+
+    /// Any thread.
+    boolean takesLarge() {
+        if (!sendsOneLarge) {
+            return true;
+        }
+        awaitsLargeSend.set(true);
+        return largeDeliveries.heldBytes() == 0 && !isSendBlocked;
+    }
+
+    /// Any thread.
+    void resumeLargeSends() {
+        if (!isSendBlocked && awaitsLargeSend.getAndSet(false)) {
+            onWindowOpened();
+        }
+    }
+
     /// Lets the consumers that were denied a delivery retry. Thread-safe.
     public void onWindowOpened() {
         core.runOnEventLoop(this::wakeConsumers);
@@ -277,6 +309,7 @@ public final class BrokerClient {
             long written = largeOutputBytes - queuedBytes;
             largeOutputBytes = queuedBytes;
             largeDeliveries.release(written);
+            resumeLargeSends();
         }
         if (unwrittenBytes > 0) {
             long cost = unwrittenBytes;

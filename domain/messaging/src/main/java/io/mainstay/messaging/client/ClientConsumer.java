@@ -103,7 +103,10 @@ public final class ClientConsumer {
                                 spec.withWindow(
                                         new PausableWindow(
                                                 new LargeDeliveryWindow(
-                                                        window, client.largeDeliveries))),
+                                                        window,
+                                                        client.largeDeliveries,
+                                                        client::takesLarge,
+                                                        client::resumeLargeSends))),
                                 new QueueEvents());
         return subscribed;
     }

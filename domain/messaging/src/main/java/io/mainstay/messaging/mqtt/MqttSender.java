@@ -202,6 +202,16 @@ public final class MqttSender {
     }
 
     void sendWaiting() {
+        sendWhilePossible();
+        reportBlocked();
+    }
+
+    private void reportBlocked() {
+        session.client.setSendBlocked(
+                inFlight >= window() || stagedBytes > LargeDeliveryWindow.MAX_SMALL_BYTES);
+    }
+
+    private void sendWhilePossible() {
         while (session.canSend() && !isStaging && session.transport.isWritable()) {
             ArrayDeque<PendingDelivery> queue = currentQueue();
             PendingDelivery next = queue.peek();

@@ -84,6 +84,7 @@ public final class MqttSession {
             throws ClientException {
         this.service = service;
         this.client = client;
+        client.setSendBlocked(false);
         this.transport = transport;
         this.clientId = clientId;
         this.receiveMaximum = receiveMaximum;
