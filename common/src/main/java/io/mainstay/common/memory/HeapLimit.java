@@ -5,6 +5,7 @@ package io.mainstay.common.memory;
 public enum HeapLimit {
     HTTP_CONNECTIONS(Unit.ITEMS, Share.of(32 << 10), "Connections to all HTTP ports"),
     TLS_HANDSHAKES(Unit.ITEMS, Share.of(256 << 10), "Pending TLS handshakes"),
+    PENDING_READS(Unit.ITEMS, Share.of(8 << 10), "Linearizable reads that wait in one raft group"),
     TRAFFIC_FLOWS(Unit.ITEMS, new Share(16 << 10, 0, 20_000), "Flows that a node tracks"),
     TRAFFIC_ITEMS(Unit.ITEMS, new Share(8 << 10, 0, 100_000), "Items in one traffic report"),
     DELIVERY_WINDOWS(

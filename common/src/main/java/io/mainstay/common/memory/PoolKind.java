@@ -46,11 +46,7 @@ public enum PoolKind {
             16,
             "Deliveries in transit for which another node has reserved memory"),
     QUEUE_UNACKED("queue-unacked", Branch.BUFFERS, 16, "Unacked deliveries, 128 bytes each"),
-    MQTT_DELIVERIES(
-            "mqtt-deliveries",
-            Branch.BUFFERS,
-            8,
-            "Unsent deliveries above 64 KiB of MQTT, which wait for the acks of earlier ones"),
+    MQTT_DELIVERIES("mqtt-deliveries", Branch.BUFFERS, 8, "Unsent deliveries above 64 KiB of MQTT"),
     MQTT_FANOUT(
             "mqtt-fanout",
             Branch.BUFFERS,
@@ -95,6 +91,11 @@ public enum PoolKind {
     HTTP_HEADERS("http-headers", Branch.BUFFERS, 16, "Headers of incomplete HTTP requests"),
     HTTP_BODIES("http-bodies", Branch.BUFFERS, 8, "Bodies of incomplete HTTP requests"),
     HTTP_PIPELINED("http-pipelined", Branch.BUFFERS, 8, "Pipelined HTTP requests"),
+    GATEWAY_BODIES(
+            "gateway-bodies",
+            Branch.BUFFERS,
+            4,
+            "Bodies above 16 KiB that the gateway buffers; four times their size if it edits them"),
     GRPC("grpc", Branch.BUFFERS, 8, "gRPC calls of connections that have logged in"),
     GRPC_ANONYMOUS("grpc-anonymous", Branch.BUFFERS, 16, "All other gRPC calls"),
 
@@ -105,6 +106,7 @@ public enum PoolKind {
             "The latest messages and records"),
     QUEUE_CACHE("queue-cache", Branch.CACHES, 16, "Index blocks and read-ahead of queues"),
     STREAM_CACHE("stream-cache", Branch.CACHES, 8, "Read-ahead of topics consumed as streams"),
+    GATEWAY_CACHE("gateway-cache", Branch.CACHES, 4, "Responses of `LocalResponseCache`"),
     EUREKA_INSTANCES("eureka-instances", Branch.CACHES, 4, "Instances in Eureka's formats"),
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 
@@ -118,7 +120,11 @@ public enum PoolKind {
             Branch.DIRECT,
             3,
             "Incomplete requests and unread responses of TCP clients"),
-    UNREAD_OUTPUT("unread-output", Branch.DIRECT, 3, "Unread HTTP and gRPC responses"),
+    UNREAD_OUTPUT(
+            "unread-output",
+            Branch.DIRECT,
+            3,
+            "Unread HTTP and gRPC responses, and what the gateway relays"),
     QUEUE_DELIVERIES(
             "queue-deliveries",
             Branch.DIRECT,

@@ -8,9 +8,10 @@ import io.mainstay.gateway.plan.Clause;
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -98,8 +99,6 @@ sealed interface BodyEdit {
     ///     anything else becomes a string; `null` removes the field
     record JsonFieldEdit(List<String> path, @Nullable VariableTemplate value) implements BodyEdit {
 
-        private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
         @Override
         public boolean appliesTo(HeaderFields headers) {
             return mediaType(headers).matches("application/(json|.*\\+json)");
@@ -107,33 +106,56 @@ sealed interface BodyEdit {
 
         @Override
         public byte @Nullable [] apply(FilterContext context, byte[] body) {
-            try {
-                JsonNode root = MAPPER.readTree(body);
-                JsonNode parent = root;
-                for (int i = 0; i < path.size() - 1; i++) {
-                    if (!(parent instanceof ObjectNode object)) {
-                        return body;
-                    }
-                    JsonNode next = object.get(path.get(i));
-                    parent =
-                            next != null
-                                    ? next
-                                    : value == null ? object : object.putObject(path.get(i));
-                    if (next == null && value == null) {
-                        return body;
-                    }
+            JsonNode replacement = value == null ? null : toJsonNode(value, context);
+            return JsonRewriter.apply(body, (in, out) -> copy(in, out, 0, replacement));
+        }
+
+        /// A name that occurs twice is edited twice, since parsers differ in which one they take.
+        ///
+        /// @return whether the object that holds the field was found or added
+        private boolean copy(
+                JsonParser in, JsonGenerator out, int level, @Nullable JsonNode replacement) {
+            if (in.currentToken() != JsonToken.START_OBJECT) {
+                out.copyCurrentStructure(in);
+                return false;
+            }
+            boolean isLast = level == path.size() - 1;
+            boolean applies = isLast;
+            boolean isFound = false;
+            out.writeStartObject();
+            while (in.nextToken() == JsonToken.PROPERTY_NAME) {
+                if (!in.currentName().equals(path.get(level))) {
+                    out.copyCurrentStructure(in);
+                    continue;
                 }
-                if (!(parent instanceof ObjectNode object)) {
-                    return body;
-                }
-                if (value == null) {
-                    object.remove(path.getLast());
+                if (isLast) {
+                    JsonRewriter.skipValue(in);
+                    if (!isFound && replacement != null) {
+                        write(out, level, replacement);
+                    }
                 } else {
-                    object.set(path.getLast(), toJsonNode(value, context));
+                    out.copyCurrentEvent(in);
+                    in.nextToken();
+                    applies |= copy(in, out, level + 1, replacement);
                 }
-                return MAPPER.writeValueAsBytes(root);
-            } catch (JacksonException notJson) {
-                return null;
+                isFound = true;
+            }
+            if (!isFound && replacement != null) {
+                write(out, level, replacement);
+                applies = true;
+            }
+            out.writeEndObject();
+            return applies;
+        }
+
+        private void write(JsonGenerator out, int level, JsonNode replacement) {
+            out.writeName(path.get(level));
+            if (level == path.size() - 1) {
+                out.writeTree(replacement);
+            } else {
+                out.writeStartObject();
+                write(out, level + 1, replacement);
+                out.writeEndObject();
             }
         }
 
@@ -143,12 +165,12 @@ sealed interface BodyEdit {
             String text = value.toBodyText(context.request().variables());
             if (value.isLiteral()) {
                 try {
-                    return MAPPER.readTree(text);
+                    return JsonRewriter.MAPPER.readTree(text);
                 } catch (JacksonException notJson) {
                     // Not JSON: use it as a string.
                 }
             }
-            return MAPPER.getNodeFactory().stringNode(text);
+            return JsonRewriter.MAPPER.getNodeFactory().stringNode(text);
         }
     }
 }

@@ -7,10 +7,9 @@ import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 import java.util.List;
 import java.util.Locale;
@@ -22,8 +21,6 @@ import java.util.Locale;
 /// @param recursive whether to remove them from nested objects too
 public record JsonFieldsFilter(List<String> names, boolean recursive)
         implements ResponseBodyFilter {
-
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     static JsonFieldsFilter of(Clause clause) throws BadClauseException {
         List<String> names = ClauseArguments.list(clause);
@@ -46,21 +43,22 @@ public record JsonFieldsFilter(List<String> names, boolean recursive)
 
     @Override
     public byte @Nullable [] transform(FilterContext context, byte[] body) {
-        try {
-            JsonNode node = MAPPER.readTree(body);
-            remove(node);
-            return MAPPER.writeValueAsBytes(node);
-        } catch (JacksonException notJson) {
-            return null;
-        }
+        return JsonRewriter.apply(body, this::copyWithout);
     }
 
-    private void remove(JsonNode node) {
-        if (node instanceof ObjectNode object) {
-            object.remove(names);
-        }
-        if (recursive) {
-            node.forEach(this::remove);
-        }
+    private boolean copyWithout(JsonParser in, JsonGenerator out) {
+        int depth = 0;
+        do {
+            JsonToken token = in.currentToken();
+            if (token == JsonToken.PROPERTY_NAME
+                    && (recursive || depth == 1)
+                    && names.contains(in.currentName())) {
+                JsonRewriter.skipValue(in);
+            } else {
+                out.copyCurrentEvent(in);
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            }
+        } while (depth > 0 && in.nextToken() != null);
+        return true;
     }
 }

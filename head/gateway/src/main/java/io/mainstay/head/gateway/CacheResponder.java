@@ -19,20 +19,20 @@ final class CacheResponder {
 
     /// Responds from the cache if it has a fresh entry. Returns whether it responded.
     static boolean serveFromCache(
-            ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
+            ResponseWriter writer, GatewayResources resources, Route route, FilterContext call) {
         CacheFilter filter = route.cache();
         if (filter == null
                 || !CacheFilter.isCacheableRequest(call.request())
                 || CacheFilter.requestsRevalidation(call.request())) {
             return false;
         }
-        return serveFromCache(writer, cache, route, call, filter, filter.ttlMs());
+        return serveFromCache(writer, resources, route, call, filter, filter.ttlMs());
     }
 
     /// Responds with the last good response, if the route serves stale entries when its service
     /// fails. Returns whether it responded.
     static boolean serveStale(
-            ResponseWriter writer, ResponseCache cache, RouteContext routeContext) {
+            ResponseWriter writer, GatewayResources resources, RouteContext routeContext) {
         CacheFilter filter = routeContext.route().cache();
         return filter != null
                 && filter.staleMs() > 0
@@ -40,7 +40,7 @@ final class CacheResponder {
                 && CacheFilter.isCacheableRequest(routeContext.call().request())
                 && serveFromCache(
                         writer,
-                        cache,
+                        resources,
                         routeContext.route(),
                         routeContext.call(),
                         filter,
@@ -49,13 +49,14 @@ final class CacheResponder {
 
     private static boolean serveFromCache(
             ResponseWriter writer,
-            ResponseCache cache,
+            GatewayResources resources,
             Route route,
             FilterContext call,
             CacheFilter filter,
             long maxAgeMs) {
         CacheKey key = call.cacheKey();
-        CachedResponse stored = key == null ? null : cache.find(route.id(), key, maxAgeMs);
+        CachedResponse stored =
+                key == null ? null : resources.cache().find(route.id(), key, maxAgeMs);
         if (stored == null) {
             return false;
         }
@@ -70,8 +71,8 @@ final class CacheResponder {
                 return false;
             }
         }
-        filter.setMaxAge(response, cache.ageMs(stored));
-        try (ResponseFilterChain chain = new ResponseFilterChain(writer, cache, route, call)) {
+        filter.setMaxAge(response, resources.cache().ageMs(stored));
+        try (ResponseFilterChain chain = new ResponseFilterChain(writer, resources, route, call)) {
             chain.applyFilters(response);
             chain.writeFull(response, body);
         }

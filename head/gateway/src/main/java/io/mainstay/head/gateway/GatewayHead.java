@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.coordination.api.Coordination;
@@ -57,6 +58,7 @@ final class GatewayHead implements Head {
         this.context = context;
         this.gateway = context.services().get(Gateway.class);
         var clock = context.platform().clock();
+        var memory = context.platform().memory();
         this.jwks = context.services().get(JwksCache.class);
         this.upstreamTls =
                 new UpstreamTlsContextCache(
@@ -77,12 +79,14 @@ final class GatewayHead implements Head {
                                         context.services().get(Coordination.class), clock),
                                 new BulkheadRegistry()),
                         new CircuitBreakerRegistry(clock),
-                        new ResponseCache(clock),
+                        new ResponseCache(clock, memory.pool(PoolKind.GATEWAY_CACHE)),
+                        memory.pool(PoolKind.GATEWAY_BODIES),
                         UpstreamConnectionPool.Context.of(
                                 context.platform().threads(),
                                 context.services().get(OutboundPolicy.class),
                                 clock,
-                                upstreamTls::context),
+                                upstreamTls::context,
+                                memory.pool(PoolKind.UNREAD_OUTPUT).partOf("gateway")),
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(context.settings().isOn(GatewayHeadFactory.ACCESS_LOG.key())),

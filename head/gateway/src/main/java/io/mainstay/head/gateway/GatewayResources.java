@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// @param gateway provides the routes
 /// @param cache the routes' cached responses
+/// @param bodies for buffered requests and responses
 /// @param breakers the circuit breakers, by name
 /// @param mirrorsInFlight the number of [MirrorRequest]s in flight
 /// @param requestsInFlight the number of client requests in flight
@@ -22,6 +24,7 @@ record GatewayResources(
         FilterServices filterServices,
         CircuitBreakerRegistry breakers,
         ResponseCache cache,
+        MemoryPool bodies,
         UpstreamConnectionPool.Context poolContext,
         AtomicInteger mirrorsInFlight,
         AtomicInteger requestsInFlight,

@@ -10,6 +10,7 @@ import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFutureListener;
@@ -93,6 +94,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     public void addHandlers(ChannelPipeline pipeline) {
         traffic = TcpServer.trafficOf(pipeline.channel());
         secure = pipeline.get(SslHandler.class) != null || pipeline.get(SniHandler.class) != null;
+        traffic.countMemory(
+                UnreadOutputGuard.addToRelay(pipeline, resources.poolContext().unreadOutput())
+                        ::countedBytes);
         pipeline.addLast(this);
     }
 

@@ -9,6 +9,7 @@ import io.mainstay.head.gateway.http1.Http2HeaderConverter;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -123,6 +124,9 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel stream) {
+                                        UnreadOutputGuard.addToRelay(
+                                                stream.pipeline(),
+                                                resources.poolContext().unreadOutput());
                                         stream.pipeline()
                                                 .addLast(
                                                         new Http2ClientStream(

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
@@ -14,9 +15,11 @@ final class IdempotentResponseCapture {
 
     private final IdempotencyRecorder recorder;
     private final Route route;
+    private final MemoryPool bodies;
     private @Nullable ResponseCopy stored;
 
-    IdempotentResponseCapture(IdempotencyRecorder recorder, Route route) {
+    IdempotentResponseCapture(IdempotencyRecorder recorder, Route route, MemoryPool bodies) {
+        this.bodies = bodies;
         this.recorder = recorder;
         this.route = route;
     }
@@ -27,7 +30,8 @@ final class IdempotentResponseCapture {
                 new ResponseCopy(
                         response.status(),
                         response.fields().copy(),
-                        new BodyAggregator(IdempotencyRecorder.MAX_BODY_BYTES));
+                        new BodyAggregator(
+                                IdempotencyRecorder.MAX_BODY_BYTES, new BodyMemory(bodies, 2)));
     }
 
     /// Copies a chunk without consuming it.
@@ -81,5 +85,11 @@ final class IdempotentResponseCapture {
                         "connection-closed",
                         "The service closed the connection in the middle of its response",
                         route.id()));
+    }
+
+    void close() {
+        if (stored != null) {
+            stored.body().close();
+        }
     }
 }

@@ -28,6 +28,7 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
     private static final long TIMEOUT_MS = 30_000;
 
     private final AtomicInteger inFlight;
+    private final RequestBodyBuffer body;
     private final DownstreamClient originalClient;
     private final ScheduledFuture<?> timer;
     private final UpstreamDispatcher dispatcher;
@@ -42,6 +43,7 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
             GatewayResources resources,
             EventLoopResources loop) {
         this.inFlight = resources.mirrorsInFlight();
+        this.body = body;
         this.originalClient = originalClient;
         this.timer = originalClient.schedule(TIMEOUT_MS, this::onTimeout);
         this.dispatcher =
@@ -85,9 +87,11 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
                         request.secure(),
                         request.port(),
                         request.nowMs());
-        RequestBodyBuffer body = new RequestBodyBuffer(false, false);
-        if (bytes.length > 0) {
-            body.add(Unpooled.wrappedBuffer(bytes));
+        RequestBodyBuffer body = new RequestBodyBuffer(false, false, resources.bodies());
+        if (bytes.length > 0 && !body.add(Unpooled.wrappedBuffer(bytes))) {
+            body.discard();
+            resources.mirrorsInFlight().decrementAndGet();
+            return;
         }
         body.complete();
         new MirrorRequest(copy, body, route, target, originalClient, resources, loop)
@@ -105,6 +109,7 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
         if (!finished) {
             finished = true;
             timer.cancel(false);
+            body.discard();
             inFlight.decrementAndGet();
         }
     }

@@ -74,14 +74,14 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         this.request = request;
         this.router = resources.gateway().router();
         this.globalCors = router.cors().find(request);
-        this.body = new RequestBodyBuffer(head.length() < 0, true);
+        this.body = new RequestBodyBuffer(head.length() < 0, true, resources.bodies());
         this.upstreamRequest =
                 new UpstreamRequest(client, resources, loop, head, request, router, body);
         request.certificate(ClientCertificateResolver.fromRequest(request, client, router));
         this.cacheKey = router.hasCache() ? new CacheKey(request) : null;
         this.startNanos = resources.clock().nanoTime();
         this.writer = writer;
-        this.responseHandler = new UpstreamResponseHandler(this, writer, client, resources.cache());
+        this.responseHandler = new UpstreamResponseHandler(this, writer, client, resources);
     }
 
     void start() {
@@ -216,7 +216,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         Route route = current.route();
         FilterContext call = current.call();
         if (route.cache() != null
-                && CacheResponder.serveFromCache(writer, resources.cache(), route, call)) {
+                && CacheResponder.serveFromCache(writer, resources, route, call)) {
             complete(writer.status(), true);
             return;
         }
@@ -270,7 +270,16 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             respondLocally(size.tooLarge(bodyBytes));
             return;
         }
-        body.add(chunk);
+        if (!body.add(chunk) && routeContext != null && !writer.hasStarted()) {
+            routeContext.abortUpstream();
+            respondLocally(
+                    GatewayErrors.of(
+                            503,
+                            Cause.SHED.code(),
+                            "The gateway has no memory for the request body now",
+                            routeContext.route().id()));
+            return;
+        }
         UpstreamChannel channel = upstream();
         if (body.isFull() || (channel != null && !channel.isWritable())) {
             client.setAutoRead(false);
@@ -341,7 +350,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
 
     void fail(UpstreamFailure failure) {
         RouteContext current = routeContext;
-        if (current != null && CacheResponder.serveStale(writer, resources.cache(), current)) {
+        if (current != null && CacheResponder.serveStale(writer, resources, current)) {
             complete(writer.status(), true);
             return;
         }

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -17,8 +18,12 @@ final class RequestBodyBuffer {
     /// Above this limit, reading from the client pauses, or the request can no longer be retried.
     static final int MAX_BUFFERED_BYTES = 64 << 10;
 
+    /// The chunks, and the array that a filter gets.
+    private static final int COPIES = 2;
+
     private boolean chunked;
     private final boolean retainForRetry;
+    private final BodyMemory memory;
     private final List<ByteBuf> chunks = new ArrayList<>(0);
     private int bufferedBytes;
     private boolean replayable = true;
@@ -29,13 +34,15 @@ final class RequestBodyBuffer {
 
     /// @param chunked whether the length is unknown in advance
     /// @param retainForRetry whether the request may be retried
-    RequestBodyBuffer(boolean chunked, boolean retainForRetry) {
+    RequestBodyBuffer(boolean chunked, boolean retainForRetry, MemoryPool bodies) {
+        this.memory = new BodyMemory(bodies, COPIES);
         this.chunked = chunked;
         this.retainForRetry = retainForRetry;
     }
 
     /// @param chunk this buffer takes ownership
-    void add(ByteBuf chunk) {
+    /// @return false if the chunk has to wait, and there is no memory for it
+    boolean add(ByteBuf chunk) {
         UpstreamChannel channel = upstream;
         if (channel == null) {
             chunks.add(chunk);
@@ -43,12 +50,13 @@ final class RequestBodyBuffer {
             if (aggregation != null && bufferedBytes > aggregationLimit) {
                 aggregation.complete(null);
             }
-            return;
+            return memory.tryGrowTo(bufferedBytes);
         }
         boolean retained =
                 retainForRetry
                         && replayable
-                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES;
+                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES
+                        && memory.tryGrowTo(bufferedBytes + chunk.readableBytes());
         if (retained) {
             bufferedBytes += chunk.readableBytes();
             chunks.add(chunk.retainedDuplicate());
@@ -56,6 +64,7 @@ final class RequestBodyBuffer {
             discard();
         }
         channel.sendBody(chunk);
+        return true;
     }
 
     /// Buffers the whole body and returns it once it is complete. Must be called before there is a
@@ -161,5 +170,6 @@ final class RequestBodyBuffer {
         chunks.clear();
         bufferedBytes = 0;
         replayable = false;
+        memory.close();
     }
 }

@@ -22,6 +22,8 @@ final class ResponseBodyEditor {
     static final String TOO_LARGE =
             "sent a body larger than the body filters' limit of " + MAX_BYTES + " bytes";
 
+    static final String NO_MEMORY = "sent a body for which the body filters have no memory now";
+
     /// The message describes what the service did, and is appended to the service's name.
     static final class UnreadableBodyException extends Exception {
         private static final long serialVersionUID = 1;

@@ -1,5 +1,7 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CacheKey;
 import io.mainstay.gateway.http.GatewayResponse;
@@ -8,14 +10,15 @@ import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Caches responses per route. When a route reaches its size limit, its least recently used
-/// responses are evicted. Thread-safe.
+/// Caches responses per route. When a route reaches its size limit, or is the largest in a full pool,
+/// its least recently used responses are evicted. Thread-safe.
 final class ResponseCache {
 
     private static final int OVERHEAD_BYTES = 500;
@@ -28,7 +31,10 @@ final class ResponseCache {
         }
 
         private long bytes(String key) {
-            return body.length + fields.wireBytes() + key.length() + OVERHEAD_BYTES;
+            return HeapSize.ofBytes(body.length)
+                    + fields.wireBytes()
+                    + key.length()
+                    + OVERHEAD_BYTES;
         }
     }
 
@@ -39,13 +45,16 @@ final class ResponseCache {
         /// The request headers that the service named in `Vary`, by URL.
         final Map<String, List<String>> varyHeaders = new LinkedHashMap<>(16, 0.75f, true);
 
-        long bytes;
+        volatile long bytes;
     }
 
     private final Clock clock;
+    private final MemoryPool memory;
     private final Map<String, RouteCache> routes = new ConcurrentHashMap<>();
 
-    ResponseCache(Clock clock) {
+    ResponseCache(Clock clock, MemoryPool memory) {
+        this.memory = memory;
+        memory.shrinkWith(this::shrink);
         this.clock = clock;
     }
 
@@ -88,17 +97,46 @@ final class ResponseCache {
                 routeCache.varyHeaders.put(request.address(), vary);
             }
             CachedResponse old = routeCache.responses.put(key, cached);
-            routeCache.bytes += cached.bytes(key) - (old == null ? 0 : old.bytes(key));
-            Iterator<Map.Entry<String, CachedResponse>> eldest =
-                    routeCache.responses.entrySet().iterator();
-            while (routeCache.bytes > filter.maxBytes()) {
-                Map.Entry<String, CachedResponse> evicted = eldest.next();
-                routeCache.bytes -= evicted.getValue().bytes(evicted.getKey());
-                eldest.remove();
+            count(routeCache, cached.bytes(key) - (old == null ? 0 : old.bytes(key)));
+            evictAbove(routeCache, filter.maxBytes());
+        }
+        if (memory.isFull()) {
+            shrink();
+        }
+    }
+
+    private void shrink() {
+        while (memory.usedBytes() > memory.limitBytes()) {
+            RouteCache largest =
+                    routes.values().stream()
+                            .max(Comparator.comparingLong(route -> route.bytes))
+                            .orElse(null);
+            if (largest == null || largest.bytes == 0) {
+                return;
             }
-            while (routeCache.varyHeaders.size() > routeCache.responses.size()) {
-                routeCache.varyHeaders.remove(routeCache.varyHeaders.keySet().iterator().next());
+            synchronized (largest) {
+                evictAbove(largest, largest.bytes / 8 * 7);
             }
         }
+    }
+
+    /// The caller holds the route's lock.
+    private void evictAbove(RouteCache routeCache, long maxBytes) {
+        Iterator<Map.Entry<String, CachedResponse>> eldest =
+                routeCache.responses.entrySet().iterator();
+        while (routeCache.bytes > maxBytes) {
+            Map.Entry<String, CachedResponse> evicted = eldest.next();
+            count(routeCache, -evicted.getValue().bytes(evicted.getKey()));
+            eldest.remove();
+        }
+        while (routeCache.varyHeaders.size() > routeCache.responses.size()) {
+            routeCache.varyHeaders.remove(routeCache.varyHeaders.keySet().iterator().next());
+        }
+    }
+
+    private void count(RouteCache routeCache, long change) {
+        long bytes = routeCache.bytes + change;
+        routeCache.bytes = bytes;
+        memory.add(change);
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CacheKey;
 import io.mainstay.gateway.filter.CompressFilter;
@@ -24,7 +25,14 @@ import java.util.List;
 /// needs all of it. Must be closed when the exchange ends.
 final class ResponseFilterChain implements AutoCloseable {
 
+    /// The growing buffer and its exact copy.
+    private static final int CACHED_COPIES = 3;
+
+    /// Also the result, and a text that an edit decodes.
+    private static final int EDITED_COPIES = 4;
+
     private final ResponseWriter writer;
+    private final MemoryPool bodies;
     private final ResponseCache cache;
     private final Route route;
     private final FilterContext call;
@@ -39,13 +47,15 @@ final class ResponseFilterChain implements AutoCloseable {
     private @Nullable GzipEncoder gzip;
 
     ResponseFilterChain(
-            ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
+            ResponseWriter writer, GatewayResources resources, Route route, FilterContext call) {
         this.writer = writer;
-        this.cache = cache;
+        this.cache = resources.cache();
+        this.bodies = resources.bodies();
         this.route = route;
         this.call = call;
         IdempotencyRecorder recorder = call.takeRecorder();
-        this.capture = recorder == null ? null : new IdempotentResponseCapture(recorder, route);
+        this.capture =
+                recorder == null ? null : new IdempotentResponseCapture(recorder, route, bodies);
     }
 
     /// Whether the idempotency filter waits for the response.
@@ -68,14 +78,19 @@ final class ResponseFilterChain implements AutoCloseable {
                     new ResponseCopy(
                             response.status(),
                             response.fields().copy(),
-                            new BodyAggregator(filter.maxBytes()));
+                            new BodyAggregator(
+                                    filter.maxBytes(), new BodyMemory(bodies, CACHED_COPIES)));
             filter.setMaxAge(response, 0);
         }
         if (!route.bodyFilters().isEmpty() && upstreamHead.length() != 0) {
             changes = ResponseBodyEditor.select(route.bodyFilters(), response);
             if (!changes.isEmpty()) {
                 heldResponse = response;
-                bodyToEdit = new BodyAggregator(ResponseBodyEditor.MAX_BYTES);
+                bodyToEdit =
+                        new BodyAggregator(
+                                ResponseBodyEditor.MAX_BYTES,
+                                new BodyMemory(bodies, EDITED_COPIES));
+                bodyToEdit.reserve(upstreamHead.length());
                 return;
             }
         }
@@ -151,7 +166,10 @@ final class ResponseFilterChain implements AutoCloseable {
         if (response != null && bodyToEdit != null) {
             byte[] bytes = bodyToEdit.isTooLong() ? null : bodyToEdit.bytes();
             if (bytes == null) {
-                return recordBadResponse(ResponseBodyEditor.TOO_LARGE);
+                return recordBadResponse(
+                        isShortOfMemory()
+                                ? ResponseBodyEditor.NO_MEMORY
+                                : ResponseBodyEditor.TOO_LARGE);
             }
             try {
                 bytes = ResponseBodyEditor.edit(changes, call, response, bytes);
@@ -170,6 +188,10 @@ final class ResponseFilterChain implements AutoCloseable {
         }
         writer.finish(trailers);
         return "";
+    }
+
+    boolean isShortOfMemory() {
+        return bodyToEdit != null && bodyToEdit.isShortOfMemory();
     }
 
     private String recordBadResponse(String error) {
@@ -206,6 +228,15 @@ final class ResponseFilterChain implements AutoCloseable {
 
     @Override
     public void close() {
+        if (bodyToEdit != null) {
+            bodyToEdit.close();
+        }
+        if (cacheCopy != null) {
+            cacheCopy.body().close();
+        }
+        if (capture != null) {
+            capture.close();
+        }
         if (gzip != null) {
             gzip.close();
             gzip = null;

@@ -17,7 +17,7 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
     private final ProxyExchange exchange;
     private final ResponseWriter writer;
     private final DownstreamClient client;
-    private final ResponseCache cache;
+    private final GatewayResources resources;
     private @Nullable ResponseFilterChain filterChain;
 
     /// Whether the client has disconnected. The response is then only recorded for the idempotency
@@ -28,11 +28,11 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
             ProxyExchange exchange,
             ResponseWriter writer,
             DownstreamClient client,
-            ResponseCache cache) {
+            GatewayResources resources) {
         this.exchange = exchange;
         this.writer = writer;
         this.client = client;
-        this.cache = cache;
+        this.resources = resources;
     }
 
     @Override
@@ -56,7 +56,8 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         }
         exchange.discardRequestBody();
         ResponseFilterChain chain =
-                new ResponseFilterChain(writer, cache, routeContext.route(), routeContext.call());
+                new ResponseFilterChain(
+                        writer, resources, routeContext.route(), routeContext.call());
         filterChain = chain;
         chain.onHead(head);
         if (head.status() == 101) {
@@ -87,7 +88,8 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         if (error.isEmpty()) {
             exchange.complete(writer.status(), true);
         } else {
-            exchange.fail(new UpstreamFailure(Cause.BAD_RESPONSE, error));
+            boolean isOverload = filterChain != null && filterChain.isShortOfMemory();
+            exchange.fail(new UpstreamFailure(isOverload ? Cause.SHED : Cause.BAD_RESPONSE, error));
         }
     }
 

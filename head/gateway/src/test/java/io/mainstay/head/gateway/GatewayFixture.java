@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
@@ -108,14 +109,16 @@ final class GatewayFixture implements AutoCloseable {
                                 replies,
                                 new BulkheadRegistry()),
                         new CircuitBreakerRegistry(clock),
-                        new ResponseCache(clock),
+                        new ResponseCache(clock, platform.memory().pool(PoolKind.GATEWAY_CACHE)),
+                        platform.memory().pool(PoolKind.GATEWAY_BODIES),
                         UpstreamConnectionPool.Context.of(
                                 platform.threads(),
                                 OutboundPolicy.of(List.of(), true, own -> own == port()),
                                 clock,
                                 _ -> {
                                     throw new IllegalStateException("no TLS here");
-                                }),
+                                },
+                                platform.memory().pool(PoolKind.UNREAD_OUTPUT)),
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(false),

@@ -1,5 +1,6 @@
 package io.mainstay.head.web;
 
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -70,6 +71,6 @@ public final class HttpResponses {
 
     /// Closes the request's connection without waiting for its unread output.
     public static void abort(HttpServerRequest request) {
-        UnreadResponseGuard.abort(((ConnectionBase) request.connection()).channel());
+        UnreadOutputGuard.abort(((ConnectionBase) request.connection()).channel());
     }
 }

@@ -11,6 +11,7 @@ import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -291,7 +292,8 @@ public final class WebServer implements AutoCloseable {
                             .connectionHandler(connection -> onConnected(connection, streams))
                             .invalidRequestHandler(WebServer::onInvalidRequest)
                             .requestHandler(
-                                    request -> UnreadResponseGuard.whenWritable(request, handler));
+                                    request ->
+                                            PipelinedResponseGate.whenWritable(request, handler));
             server.listen()
                     .onSuccess(listening -> boundPort.set(listening.actualPort()))
                     .<Void>mapEmpty()
@@ -331,7 +333,7 @@ public final class WebServer implements AutoCloseable {
                 pipeline.addFirst(
                         config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
-            var unread = new UnreadResponseGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT));
+            var unread = new UnreadOutputGuard(pipeline, traffic.pool(PoolKind.UNREAD_OUTPUT));
             client.countMemory(unread::countedBytes);
             pipeline.addFirst(unread);
         }
@@ -351,7 +353,7 @@ public final class WebServer implements AutoCloseable {
                     PendingTlsHandshake.begin(
                             boundPort.get(),
                             context.executor().ticker()::nanoTime,
-                            () -> UnreadResponseGuard.abort(channel));
+                            () -> UnreadOutputGuard.abort(channel));
             SslHandler encryption = keys.newHandler(context.alloc());
             encryption.handshakeFuture().addListener(_ -> handshake.end());
             channel.closeFuture().addListener(_ -> handshake.end());

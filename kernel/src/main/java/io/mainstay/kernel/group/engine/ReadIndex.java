@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.transport.HoldRules;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
 final class ReadIndex {
 
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int MAX_WAITING = HeapLimit.PENDING_READS.intValue();
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LocalGroup group;
@@ -91,7 +93,11 @@ final class ReadIndex {
         for (Read read = group.readRequests.poll();
                 read != null;
                 read = group.readRequests.poll()) {
-            waiting.add(read);
+            if (waiting.size() < MAX_WAITING) {
+                waiting.add(read);
+            } else {
+                rejectOverload(read);
+            }
         }
         int term = leaderTerm();
         if (round != null && round.term != term) {
@@ -111,6 +117,14 @@ final class ReadIndex {
         completeIfConfirmed();
         retryIfDue();
         return waiting.isEmpty() && round == null ? Long.MAX_VALUE : RETRY_NANOS;
+    }
+
+    private void rejectOverload(Read read) {
+        var rejected =
+                new ProposalOutcome.Rejected(
+                        ProposalOutcome.Reason.OVERLOADED,
+                        "too many reads wait for raft group " + group.name);
+        group.runCallback("read callback", () -> read.failed.accept(rejected));
     }
 
     private int leaderTerm() {

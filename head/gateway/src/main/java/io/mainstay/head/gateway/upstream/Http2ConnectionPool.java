@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway.upstream;
 
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -49,7 +50,7 @@ final class Http2ConnectionPool {
         pool.open(backend, connectTimeoutMs, new PendingConnect(backend, next));
     }
 
-    private static void openStream(
+    private void openStream(
             BackendInstance backend, PooledConnection connection, UpstreamListener listener) {
         boolean reused = connection.requests++ > 0;
         Http2UpstreamStream stream = new Http2UpstreamStream(backend, listener, reused);
@@ -59,6 +60,9 @@ final class Http2ConnectionPool {
                 .addListener(
                         opened -> {
                             if (opened.isSuccess()) {
+                                UnreadOutputGuard.addToRelay(
+                                        ((Channel) opened.getNow()).pipeline(),
+                                        pool.unreadOutput());
                                 listener.onConnected(stream);
                             } else {
                                 listener.onFailure(

@@ -1,9 +1,11 @@
 package io.mainstay.head.gateway.upstream;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
+import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 import io.netty.bootstrap.Bootstrap;
@@ -54,12 +56,21 @@ public final class UpstreamConnectionPool {
     /// The state shared by the pools of all event loops.
     ///
     /// @param tls for services that use TLS
+    /// @param unreadOutput for the bytes that a client or service has not read
     public record Context(
-            DnsCache dns, OutboundPolicy policy, Clock clock, TlsContextProvider tls) {
+            DnsCache dns,
+            OutboundPolicy policy,
+            Clock clock,
+            TlsContextProvider tls,
+            MemoryPool unreadOutput) {
 
         public static Context of(
-                Threads threads, OutboundPolicy policy, Clock clock, TlsContextProvider tls) {
-            return new Context(new DnsCache(threads, clock), policy, clock, tls);
+                Threads threads,
+                OutboundPolicy policy,
+                Clock clock,
+                TlsContextProvider tls,
+                MemoryPool unreadOutput) {
+            return new Context(new DnsCache(threads, clock), policy, clock, tls, unreadOutput);
         }
     }
 
@@ -77,6 +88,10 @@ public final class UpstreamConnectionPool {
         this.loop = loop;
         this.channelType = channelType;
         this.shared = shared;
+    }
+
+    MemoryPool unreadOutput() {
+        return shared.unreadOutput();
     }
 
     HttpHeadWriter headWriter() {
@@ -301,6 +316,7 @@ public final class UpstreamConnectionPool {
                     }
                     channel.pipeline().addLast(tls);
                 }
+                UnreadOutputGuard.addToRelay(channel.pipeline(), unreadOutput());
                 channel.pipeline().addLast(connectHandler.handler());
             }
         };

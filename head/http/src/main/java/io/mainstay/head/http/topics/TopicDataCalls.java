@@ -141,9 +141,12 @@ record TopicDataCalls(Clock clock, Semaphore scanPermits) {
                 CompletableFuture.completedFuture(scan)
                         .thenCompose(store::scan)
                         .thenApply(page -> ScannedRecordsJson.of(topic, page));
-        // Released on the event loop, so that pages cannot pile up in its queue.
-        Consumer<Semaphore> release = request.onLoop(Semaphore::release);
-        var _ = result.whenComplete((_, _) -> release.accept(scanPermits));
+        // The page is in the heap until its client has received it.
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        request.http().response().endHandler(ended::complete);
+        var _ =
+                CompletableFuture.allOf(result, ended)
+                        .whenComplete((_, _) -> scanPermits.release());
         request.whenDone(
                 result,
                 page -> {

@@ -1,0 +1,42 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.common.memory.MemoryPool;
+
+/// The charge for one buffered body. Confined to the request's event loop.
+final class BodyMemory implements AutoCloseable {
+
+    /// A body of up to this size is neither counted nor rejected.
+    private static final int ALLOWANCE_BYTES = 16 << 10;
+
+    private final MemoryPool pool;
+    private final int copies;
+    private long countedBytes;
+
+    /// @param copies the number of times that the body may be in memory at once
+    BodyMemory(MemoryPool pool, int copies) {
+        this.pool = pool;
+        this.copies = copies;
+    }
+
+    /// Raises the charge to a body of this size. The pool's only holder may exceed its limit.
+    boolean tryGrowTo(long bodyBytes) {
+        long bytes = bodyBytes * copies;
+        if (bodyBytes <= ALLOWANCE_BYTES || bytes <= countedBytes) {
+            return true;
+        }
+        boolean fits = pool.tryAdd(bytes - countedBytes, countedBytes);
+        if (fits) {
+            countedBytes = bytes;
+        }
+        return fits;
+    }
+
+    /// Releases the charge, which may grow again.
+    @Override
+    public void close() {
+        if (countedBytes > 0) {
+            pool.release(countedBytes);
+            countedBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.mainstay.it.memory;
+
+import static io.mainstay.it.memory.FullStores.TIMEOUT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// The gateway's clients ask for more memory than the node has.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class GatewayMemoryTest {
+
+    /// 7.5 MB, whose tree would take more than the heap.
+    private static final byte[] DOCUMENT =
+            ("{\"password\":1,\"items\":[" + "{},".repeat(2_500_000) + "1]}").getBytes(UTF_8);
+
+    @TempDir Path home;
+
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final List<AutoCloseable> clients = new ArrayList<>();
+    private HttpServer service;
+    private NodeProcess node;
+    private final int port = ReservedPorts.reserve();
+
+    @BeforeEach
+    void start() throws Exception {
+        service =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 2_000);
+        service.setExecutor(threads);
+        service.createContext("/", GatewayMemoryTest::respond);
+        service.start();
+        StringBuilder routes = new StringBuilder("spring.cloud.gateway.routes:\n");
+        Map.of(
+                        "edit",
+                        "RemoveResponseBodyField=password",
+                        "upload",
+                        "RemoveRequestBodyField=password",
+                        "cache",
+                        "LocalResponseCache=10m,1GB",
+                        "plain",
+                        "AddResponseHeader=A,b")
+                .forEach(
+                        (id, filter) ->
+                                routes.append(
+                                        "  - {id: %s, uri: 'http://127.0.0.1:%d', predicates: ['Path=/%s/**'], filters: ['%s']}\n"
+                                                .formatted(
+                                                        id,
+                                                        service.getAddress().getPort(),
+                                                        id,
+                                                        filter)));
+        Path file = Files.writeString(home.resolve("routes.yml"), routes);
+        node =
+                NodeProcess.start(
+                        JavaProcess.sameJava(),
+                        FullStores.jvmFlags(256, "G1"),
+                        home,
+                        "gateway.config=" + file,
+                        "gateway.port=" + port);
+    }
+
+    private static void respond(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            String path = exchange.getRequestURI().getPath();
+            int length =
+                    path.endsWith("/small")
+                            ? 0
+                            : path.startsWith("/cache") ? 400_000 : DOCUMENT.length;
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(
+                    200, path.endsWith("/chunked") ? 0 : length == 0 ? -1 : length);
+            for (int sent = 0; sent < length; sent += 16 << 10) {
+                exchange.getResponseBody().write(DOCUMENT, sent, Math.min(16 << 10, length - sent));
+            }
+        }
+    }
+
+    @AfterEach
+    void othersStillWork() throws Exception {
+        try (NodeProcess stopped = node) {
+            new FullStores().assertOthersWork(node);
+            assertThat(get("/plain/small")).isEqualTo("200 0");
+            assertThat(stopped.process().log())
+                    .doesNotContain("OutOfMemory", "OutOfDirectMemory", "Memory is low");
+            for (AutoCloseable client : clients) {
+                client.close();
+            }
+            Conditions.await("empty buffers", TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
+        } finally {
+            service.stop(0);
+            threads.shutdownNow();
+        }
+    }
+
+    /// Returns the status, and the body's length if it is 200.
+    private String get(String path) throws IOException {
+        var request =
+                (HttpURLConnection)
+                        URI.create("http://" + node.address() + ":" + port + path)
+                                .toURL()
+                                .openConnection();
+        request.setReadTimeout(StoreClient.TIMEOUT_MS);
+        if (request.getResponseCode() != 200) {
+            return Integer.toString(request.getResponseCode());
+        }
+        try (InputStream body = request.getInputStream()) {
+            return "200 " + body.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private Socket sendAndStall(String text) throws IOException {
+        Socket socket = new Socket();
+        clients.add(socket);
+        socket.setReceiveBufferSize(4 << 10);
+        socket.setSoTimeout(StoreClient.TIMEOUT_MS);
+        socket.connect(new InetSocketAddress(node.address(), port));
+        socket.getOutputStream().write(text.getBytes(UTF_8));
+        return socket;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/edit/fixed", "/edit/chunked"})
+    void responsesThatDoNotFitAreRejected(String path) throws Exception {
+        String edited = "200 " + (DOCUMENT.length - "\"password\":1,".length());
+        List<String> results = new ArrayList<>();
+        for (Future<String> result :
+                threads.invokeAll(Collections.<Callable<String>>nCopies(100, () -> get(path)))) {
+            results.add(result.get());
+        }
+
+        assertThat(results).containsOnly(edited, "503");
+        assertThat(get(path)).isEqualTo(edited);
+    }
+
+    @Test
+    void incompleteRequestBodiesAreBounded() throws Exception {
+        String request =
+                "POST /upload/small HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: 1000000\r\n\r\n"
+                        + " ".repeat(900_000);
+        List<InputStream> responses = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            responses.add(sendAndStall(request).getInputStream());
+        }
+
+        Set<InputStream> rejected = new HashSet<>();
+        Conditions.await(
+                "the rejection of most uploads",
+                TIMEOUT,
+                () -> {
+                    for (InputStream response : responses) {
+                        if (!rejected.contains(response) && response.available() >= 12) {
+                            assertThat(response.readNBytes(12))
+                                    .asString(UTF_8)
+                                    .isEqualTo("HTTP/1.1 503");
+                            rejected.add(response);
+                        }
+                    }
+                    return rejected.size() > 300;
+                });
+    }
+
+    @Test
+    void downloadsThatAreNotReadAreBounded() throws Exception {
+        for (int i = 0; i < 1_000; i++) {
+            sendAndStall("GET /plain/large HTTP/1.1\r\nHost: a\r\n\r\n");
+        }
+
+        Conditions.await(
+                "the end of a stalled download",
+                TIMEOUT.multipliedBy(2),
+                () -> node.process().log().contains("bytes of unread output"));
+    }
+
+    @Test
+    void aCacheThatIsLargerThanTheHeapEvicts() throws Exception {
+        for (int i = 0; i < 800; i++) {
+            assertThat(get("/cache/" + i)).isEqualTo("200 400000");
+        }
+
+        assertThat(FullStores.bytes(node, "pools.gateway-cache.usedBytes"))
+                .isBetween(16L << 20, 64L << 20);
+    }
+}
