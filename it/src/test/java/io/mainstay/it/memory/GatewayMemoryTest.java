@@ -42,6 +42,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /// The gateway's clients ask for more memory than the node has.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -55,6 +57,7 @@ class GatewayMemoryTest {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<AutoCloseable> clients = new ArrayList<>();
+    private final Semaphore held = new Semaphore(0);
     private HttpServer service;
     private NodeProcess node;
     private final int port = ReservedPorts.reserve();
@@ -65,7 +68,7 @@ class GatewayMemoryTest {
                 HttpServer.create(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 2_000);
         service.setExecutor(threads);
-        service.createContext("/", GatewayMemoryTest::respond);
+        service.createContext("/", this::respond);
         service.start();
         StringBuilder routes = new StringBuilder("spring.cloud.gateway.routes:\n");
         Map.of(
@@ -75,6 +78,8 @@ class GatewayMemoryTest {
                         "RemoveRequestBodyField=password",
                         "cache",
                         "LocalResponseCache=10m,1GB",
+                        "once",
+                        "IdempotencyKey",
                         "plain",
                         "AddResponseHeader=A,b")
                 .forEach(
@@ -96,20 +101,28 @@ class GatewayMemoryTest {
                         "gateway.port=" + port);
     }
 
-    private static void respond(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
             String path = exchange.getRequestURI().getPath();
+            if (path.endsWith("/held")) {
+                held.release();
+                Thread.sleep(Long.MAX_VALUE);
+            }
             int length =
                     path.endsWith("/small")
                             ? 0
-                            : path.startsWith("/cache") ? 400_000 : DOCUMENT.length;
+                            : path.startsWith("/once")
+                                    ? 100_000
+                                    : path.startsWith("/cache") ? 400_000 : DOCUMENT.length;
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(
                     200, path.endsWith("/chunked") ? 0 : length == 0 ? -1 : length);
             for (int sent = 0; sent < length; sent += 16 << 10) {
                 exchange.getResponseBody().write(DOCUMENT, sent, Math.min(16 << 10, length - sent));
             }
+        } catch (InterruptedException testEnded) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -195,6 +208,30 @@ class GatewayMemoryTest {
                     }
                     return rejected.size() > 300;
                 });
+        for (int attempt = 0; attempt < 2; attempt++) {
+            InputStream response =
+                    sendAndStall(
+                                    "POST /once/x HTTP/1.1\r\nHost: a\r\nIdempotency-Key: k\r\nConnection: close\r\n\r\n")
+                            .getInputStream();
+            assertThat(response.readAllBytes())
+                    .asString(UTF_8)
+                    .startsWith("HTTP/1.1 200")
+                    .hasSizeGreaterThan(100_000);
+        }
+    }
+
+    @Test
+    void aRequestThatWaitsForItsServiceKeepsNoBody() throws Exception {
+        String body = "{\"a\":\"" + "x".repeat(900_000) + "\"}";
+        for (int i = 0; i < 400; i++) {
+            sendAndStall(
+                    "POST /upload/held HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: "
+                            + body.length()
+                            + "\r\n\r\n"
+                            + body);
+            assertThat(held.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        }
+        assertThat(FullStores.liveBytes(node)).isLessThan(100 << 20);
     }
 
     @Test

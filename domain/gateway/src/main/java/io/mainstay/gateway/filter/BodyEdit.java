@@ -116,7 +116,7 @@ sealed interface BodyEdit {
         private boolean copy(
                 JsonParser in, JsonGenerator out, int level, @Nullable JsonNode replacement) {
             if (in.currentToken() != JsonToken.START_OBJECT) {
-                out.copyCurrentStructure(in);
+                JsonRewriter.copyValue(in, out);
                 return false;
             }
             boolean isLast = level == path.size() - 1;
@@ -125,7 +125,7 @@ sealed interface BodyEdit {
             out.writeStartObject();
             while (in.nextToken() == JsonToken.PROPERTY_NAME) {
                 if (!in.currentName().equals(path.get(level))) {
-                    out.copyCurrentStructure(in);
+                    JsonRewriter.copyValue(in, out);
                     continue;
                 }
                 if (isLast) {

@@ -55,7 +55,7 @@ public record JsonFieldsFilter(List<String> names, boolean recursive)
                     && names.contains(in.currentName())) {
                 JsonRewriter.skipValue(in);
             } else {
-                out.copyCurrentEvent(in);
+                JsonRewriter.copyToken(in, out);
                 depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
             }
         } while (depth > 0 && in.nextToken() != null);

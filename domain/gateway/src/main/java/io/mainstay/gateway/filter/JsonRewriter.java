@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.ByteArrayOutputStream;
@@ -37,6 +38,31 @@ final class JsonRewriter {
         } catch (JacksonException notJson) {
             return null;
         }
+    }
+
+    /// Copies a number as it is written, since a conversion could round it.
+    static void copyToken(JsonParser in, JsonGenerator out) {
+        if (in.currentToken().isNumeric()) {
+            out.writeNumber(in.getString());
+        } else {
+            out.copyCurrentEvent(in);
+        }
+    }
+
+    /// Copies the current value, or the current property with its value.
+    static void copyValue(JsonParser in, JsonGenerator out) {
+        if (in.currentToken() == JsonToken.PROPERTY_NAME) {
+            copyToken(in, out);
+            in.nextToken();
+        }
+        int depth = 0;
+        do {
+            copyToken(in, out);
+            depth +=
+                    in.currentToken().isStructStart()
+                            ? 1
+                            : in.currentToken().isStructEnd() ? -1 : 0;
+        } while (depth > 0 && in.nextToken() != null);
     }
 
     /// Skips the value of the current property.

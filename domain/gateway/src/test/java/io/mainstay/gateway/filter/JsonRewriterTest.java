@@ -69,14 +69,21 @@ class JsonRewriterTest {
             boolean recursive = random.nextBoolean();
             JsonNode tree = JsonRewriter.MAPPER.readTree(json);
             removeB(tree, recursive);
-            assertThat(removeB(json, recursive))
+            assertThat(JsonRewriter.MAPPER.readTree(removeB(json, recursive)))
                     .as(json)
-                    .isEqualTo(JsonRewriter.MAPPER.writeValueAsBytes(tree));
+                    .isEqualTo(tree);
 
             tree = JsonRewriter.MAPPER.readTree(json);
             removeB(tree.path("a"), false);
             assertThat(JsonRewriter.MAPPER.readTree(removeAB(json))).as(json).isEqualTo(tree);
         }
+    }
+
+    @Test
+    void numbersKeepTheirDigits() {
+        String json = "{\"a\":{\"c\":[12345678901234567.89,1e400,1.50,-0]}}";
+        assertThat(removeAB(json)).asString(UTF_8).isEqualTo(json);
+        assertThat(removeB(json, true)).asString(UTF_8).isEqualTo(json);
     }
 
     @Test

@@ -10,10 +10,17 @@ final class BodyMemory implements AutoCloseable {
 
     private final MemoryPool pool;
     private final int copies;
+    private final int guaranteedBytes;
     private long countedBytes;
 
     /// @param copies the number of times that the body may be in memory at once
     BodyMemory(MemoryPool pool, int copies) {
+        this(pool, copies, 0);
+    }
+
+    /// @param guaranteedBytes the size up to which the body is counted, but never rejected
+    BodyMemory(MemoryPool pool, int copies, int guaranteedBytes) {
+        this.guaranteedBytes = guaranteedBytes;
         this.pool = pool;
         this.copies = copies;
     }
@@ -24,7 +31,10 @@ final class BodyMemory implements AutoCloseable {
         if (bodyBytes <= ALLOWANCE_BYTES || bytes <= countedBytes) {
             return true;
         }
-        boolean fits = pool.tryAdd(bytes - countedBytes, countedBytes);
+        boolean fits =
+                pool.tryAdd(
+                        bytes - countedBytes,
+                        bodyBytes <= guaranteedBytes ? Long.MAX_VALUE : countedBytes);
         if (fits) {
             countedBytes = bytes;
         }

@@ -31,7 +31,8 @@ final class IdempotentResponseCapture {
                         response.status(),
                         response.fields().copy(),
                         new BodyAggregator(
-                                IdempotencyRecorder.MAX_BODY_BYTES, new BodyMemory(bodies, 2)));
+                                IdempotencyRecorder.MAX_BODY_BYTES,
+                                new BodyMemory(bodies, 2, IdempotencyRecorder.MAX_BODY_BYTES)));
     }
 
     /// Copies a chunk without consuming it.

@@ -220,6 +220,13 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             complete(writer.status(), true);
             return;
         }
+        if (call.hasRecorder() && resources.bodies().isOverdrawn()) {
+            fail(
+                    new UpstreamFailure(
+                            Cause.SHED,
+                            "was not called: the gateway has no memory to store its response"));
+            return;
+        }
         CircuitBreakerFilter breakerFilter = route.breaker();
         if (breakerFilter != null) {
             CircuitBreaker breaker = resources.breakers().breakerFor(breakerFilter);

@@ -170,6 +170,8 @@ final class RequestBodyBuffer {
         chunks.clear();
         bufferedBytes = 0;
         replayable = false;
+        // Its result is a copy of the body.
+        aggregation = null;
         memory.close();
     }
 }

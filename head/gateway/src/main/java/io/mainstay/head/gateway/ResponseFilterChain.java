@@ -89,7 +89,10 @@ final class ResponseFilterChain implements AutoCloseable {
                 bodyToEdit =
                         new BodyAggregator(
                                 ResponseBodyEditor.MAX_BYTES,
-                                new BodyMemory(bodies, EDITED_COPIES));
+                                new BodyMemory(
+                                        bodies,
+                                        EDITED_COPIES,
+                                        capture == null ? 0 : IdempotencyRecorder.MAX_BODY_BYTES));
                 bodyToEdit.reserve(upstreamHead.length());
                 return;
             }
