@@ -70,7 +70,8 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
 
     /// Whether a node should renew its keys.
     public static boolean needsRenewal(PeerKeys keys, Instant now) {
-        return keys.certificate().getNotAfter().toInstant().isBefore(now.plus(RENEW_BEFORE_EXPIRY));
+        return keys.certificate().getNotAfter().toInstant().isBefore(now.plus(RENEW_BEFORE_EXPIRY))
+                || keys.certificate().getNotBefore().toInstant().isAfter(now);
     }
 
     /// Returns the fingerprint that a join token carries, by which a joining node authenticates the

@@ -68,7 +68,7 @@ public final class ClusterManager implements AutoCloseable {
     private LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
     private Supplier<Set<Integer>> dead = Set::of;
-    private PeerAddressBook addressBook;
+    private volatile PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
     private @Nullable InetSocketAddress listening;
     private @Nullable RaftGroups groups;
@@ -239,6 +239,11 @@ public final class ClusterManager implements AutoCloseable {
     /// its cluster. The node must then stop, and cannot be restarted.
     public CompletableFuture<String> removed() {
         return removed;
+    }
+
+    /// Returns the other nodes, also before `meta` is replayed.
+    public Set<Integer> peerIds() {
+        return addressBook.others().keySet();
     }
 
     /// Lists the unreachable nodes for a message. Empty if there are none.

@@ -86,6 +86,12 @@ public interface RaftGroup {
         return false;
     }
 
+    /// Returns the time by which data is deleted for its age. It is at most [#timeMs]; see
+    /// [io.mainstay.platform.Clock#retentionMs].
+    default long retentionTimeMs() {
+        return timeMs();
+    }
+
     /// Takes a snapshot as soon as possible.
     default void requestSnapshot() {}
 

@@ -15,6 +15,8 @@ public enum CallKind {
     AUTHORITIES(5),
     /// Whether a node is fit to lead, see [io.mainstay.kernel.cluster.VitalsMonitor].
     VITALS(6),
+    /// A node's clock, see [io.mainstay.kernel.cluster.ClockKeeper].
+    CLOCK(7),
     /// Used by tests only.
     PROBE(127);
 

@@ -80,7 +80,7 @@ final class GroupObjects {
         String origin = foreign.key().substring(0, foreign.key().indexOf('/'));
         long nowMs = group.timeMs();
         Long lastMs = heldAtMs.get(origin);
-        if (lastMs == null || nowMs - lastMs > HOLD_RENEWAL_MS) {
+        if (lastMs == null || Math.abs(nowMs - lastMs) > HOLD_RENEWAL_MS) {
             new DeletionHolds(store, origin).place(holder(), 0, nowMs + HOLD_MS);
             heldAtMs.put(origin, nowMs);
         }
@@ -132,7 +132,7 @@ final class GroupObjects {
     ///
     /// @param garbage the time at which each key became garbage
     List<String> delete(Map<String, Long> garbage) throws IOException {
-        long heldSinceMs = new DeletionHolds(store, cluster).heldSinceMs(group.timeMs());
+        long heldSinceMs = new DeletionHolds(store, cluster).heldSinceMs(group.retentionTimeMs());
         List<String> done = new ArrayList<>();
         for (Map.Entry<String, Long> object : garbage.entrySet()) {
             if (isForeign(object.getKey())) {

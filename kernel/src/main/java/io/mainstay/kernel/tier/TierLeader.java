@@ -65,7 +65,7 @@ final class TierLeader implements AutoCloseable {
 
     private int backoffTicks;
     private int ticksToSkip;
-    private long nextDeleteMs;
+    private long postponedAtMs;
     private volatile boolean closed;
 
     private interface Task {
@@ -124,12 +124,15 @@ final class TierLeader implements AutoCloseable {
     }
 
     private void deleteGarbage() {
-        long nowMs = group.timeMs();
+        long nowMs = group.retentionTimeMs();
+        boolean isPostponed =
+                Math.abs(group.timeMs() - postponedAtMs)
+                        < Math.min(HELD_RETRY_MS, node.config().deleteDelayMs());
         Map<String, Long> due = new LinkedHashMap<>();
         catalog.garbage().entrySet().stream()
                 .takeWhile(
                         object ->
-                                nowMs >= nextDeleteMs
+                                !isPostponed
                                         && nowMs - object.getValue()
                                                 >= node.config().deleteDelayMs())
                 .limit(MAX_DELETES)
@@ -154,7 +157,7 @@ final class TierLeader implements AutoCloseable {
     }
 
     private void postponeDeletion() {
-        nextDeleteMs = group.timeMs() + Math.min(HELD_RETRY_MS, node.config().deleteDelayMs());
+        postponedAtMs = group.timeMs();
     }
 
     private void step() {

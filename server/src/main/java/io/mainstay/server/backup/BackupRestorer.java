@@ -5,6 +5,7 @@ import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.RaftGroups;
@@ -13,6 +14,7 @@ import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
@@ -29,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -202,6 +205,9 @@ public final class BackupRestorer {
                 opened.close();
             }
         }
+        ClockKeeper.write(
+                disk,
+                new RetentionClock.State(Instant.parse(header.createdAt()).toEpochMilli(), 0, 0));
         for (String directory : directories) {
             disk.syncDirectory(directory);
         }

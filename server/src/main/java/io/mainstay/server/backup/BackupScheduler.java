@@ -2,6 +2,7 @@ package io.mainstay.server.backup;
 
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.tier.DeletionHolds;
+import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Threads;
@@ -121,18 +122,20 @@ public final class BackupScheduler implements AutoCloseable {
     void runIfDue() {
         Instant now = Instant.ofEpochMilli(clock.wallMs());
         renewHold(now);
-        if (now.isBefore(nextAttempt)) {
+        if (!clock.isTrusted() || isWaiting(now, nextAttempt)) {
             return;
         }
         try {
 
-            List<String> backups = listBackups();
+            List<String> backups = listUntil(now);
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
                 String name =
                         prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup";
                 long bytes = plan.target().create(prefix, name, source);
                 LOG.info("Created backup {}/{} ({} bytes)", plan.target(), name, bytes);
-                removeOld();
+                if (clock.retentionMs() > now.toEpochMilli() - RetentionClock.MIN_GAP_MS) {
+                    removeOld(now);
+                }
                 renewHold(now);
             }
 
@@ -156,7 +159,7 @@ public final class BackupScheduler implements AutoCloseable {
     /// Keeps the remote segments that were in use when the oldest backup was created.
     private void renewHold(Instant now) {
         DeletionHolds holds = plan.holds();
-        if (holds == null || now.isBefore(nextHoldRenewal)) {
+        if (holds == null || !clock.isTrusted() || isWaiting(now, nextHoldRenewal)) {
             return;
         }
         try {
@@ -176,8 +179,21 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    private void removeOld() throws IOException {
-        List<String> backups = listBackups();
+    /// No wait is longer than an hour, unless the clock has stepped back.
+    private static boolean isWaiting(Instant now, Instant until) {
+        return now.isBefore(until) && !now.plus(HOLD_RENEWAL).isBefore(until);
+    }
+
+    /// Omits backups that are dated in the future. Either their clock was wrong or this one is, so they
+    /// neither replace a backup nor are deleted.
+    private List<String> listUntil(Instant now) throws IOException {
+        return listBackups().stream()
+                .filter(name -> createdAt(name).isBefore(now.plus(MAX_CLOCK_SKEW)))
+                .toList();
+    }
+
+    private void removeOld(Instant now) throws IOException {
+        List<String> backups = listUntil(now);
         for (String old : backups.subList(0, Math.max(0, backups.size() - plan.keep()))) {
             plan.target().delete(old);
         }

@@ -331,6 +331,14 @@ public final class SettingsCatalog {
                         1,
                         365 * 86_400,
                         "Minimum time between the starts of two passes of the scrub."));
+        to.add(
+                Setting.number(
+                        "clock.gap-hold-seconds",
+                        "86400",
+                        "seconds",
+                        0,
+                        365 * 86_400,
+                        "Time for which retention ignores a step of the clock, or a downtime, of more than an hour."));
     }
 
     private static void addBackupSettings(List<Setting> to) {

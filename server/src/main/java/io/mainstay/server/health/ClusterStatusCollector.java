@@ -73,7 +73,7 @@ public final class ClusterStatusCollector {
                         CallKind.CLUSTER,
                         (node, request) ->
                                 CompletableFuture.completedFuture(
-                                        NodeReport.of(groups, clock.wallMs(), capacity.get())
+                                        NodeReport.of(groups, clock.machineMs(), capacity.get())
                                                 .write()));
     }
 
@@ -176,7 +176,7 @@ public final class ClusterStatusCollector {
         names.putIfAbsent(groups.nodeId(), name);
         Map<Integer, NodeReport> reports = new ConcurrentSkipListMap<>();
         Map<Integer, Long> clocks = new ConcurrentSkipListMap<>();
-        long requestMs = clock.wallMs();
+        long requestMs = clock.machineMs();
         List<CompletableFuture<?>> requests = new ArrayList<>();
         for (int node : names.keySet()) {
             requests.add(
@@ -186,7 +186,7 @@ public final class ClusterStatusCollector {
                                         reports.put(node, report);
                                         clocks.put(
                                                 node,
-                                                report.clockOffsetMs(requestMs, clock.wallMs()));
+                                                report.clockOffsetMs(requestMs, clock.machineMs()));
                                     })
                             .exceptionally(unreachable -> null));
         }

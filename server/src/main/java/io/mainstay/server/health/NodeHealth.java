@@ -273,7 +273,7 @@ public record NodeHealth(
                     new ProblemJson(
                             "clocks-differ",
                             withoutFinalPeriod(skew),
-                            "Synchronize the clocks with NTP; no restart is needed. Until then TTLs, delays and timeouts may fire early or late."));
+                            "Synchronize the clocks with NTP; no restart is needed. Until then the cluster uses the time of the majority."));
         }
     }
 

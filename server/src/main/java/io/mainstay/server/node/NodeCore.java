@@ -7,6 +7,7 @@ import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
+import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.JoinTarget;
 import io.mainstay.kernel.cluster.MetaBootstrap;
@@ -139,8 +140,8 @@ public record NodeCore(
             throw new NodeStartException(problem.get());
         }
         MemoryTree memory = MemoryTree.ofJvm(config.values().number("memory.state-bytes"));
-        Platform platform = RealPlatform.at(config.dataDir(), memory);
-        Closeable lock = platform.disk().tryLock("lock");
+        Platform machine = RealPlatform.at(config.dataDir(), memory);
+        Closeable lock = machine.disk().tryLock("lock");
         if (lock == null) {
             throw new NodeStartException(
                     "Another node is running on the data directory "
@@ -148,6 +149,14 @@ public record NodeCore(
                             + ": stop it, or give this node its own directory (--data)");
         }
         parts.add(lock);
+        ClockKeeper clock =
+                ClockKeeper.open(
+                        machine,
+                        Duration.ofSeconds(config.values().number("clock.gap-hold-seconds")));
+        services.register(ClockKeeper.class, clock);
+        Platform platform =
+                new Platform(
+                        clock.time(), machine.random(), machine.disk(), machine.threads(), memory);
         if (!NodeIdentity.exists(platform.disk())) {
             NewDirectoryMarker.write(platform.disk());
         }
@@ -170,6 +179,7 @@ public record NodeCore(
                                 config.values().intValue("threads.peer-links")),
                         memory);
         parts.add(cluster);
+        clock.serve(cluster.calls());
         cluster.setZone(config.values().text("cluster.zone"));
         cluster.link()
                 .limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
@@ -248,6 +258,9 @@ public record NodeCore(
                     () -> Math.max(FormatLevel.TOOLS, placement.placement().level()));
         }
         parts.add(groups);
+        clock.time().allowStepsWhile(() -> placement.placement().level() >= FormatLevel.V0_4);
+        parts.add(clock);
+        clock.start(cluster.calls(), cluster::peerIds, groups.meta());
         cluster.connect(groups);
         groups.setCommitDelay(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
@@ -288,6 +301,8 @@ public record NodeCore(
                             + READY_TIMEOUT.toSeconds()
                             + " s: see the log");
         }
+        progress.step("comparing the clocks");
+        services.get(ClockKeeper.class).awaitTrusted();
         progress.step("waiting for the cluster bootstrap");
         bootstrapCluster(
                 groups.meta(),

@@ -24,6 +24,7 @@ import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.head.web.FeatureEventLoops;
 import io.mainstay.head.web.GuardedDownloader;
 import io.mainstay.head.web.HttpEventLoops;
+import io.mainstay.kernel.cluster.ClockKeeper;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
@@ -37,6 +38,7 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -80,6 +82,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -467,9 +471,15 @@ public final class ServerNode implements StartedNode {
                 backupFailure,
                 core.services().get(TieredStorage.class)::problem,
                 core::isReady,
-                sampler::notes,
+                () -> notes(sampler, core.services().get(ClockKeeper.class).time().retention()),
                 tls == null ? null : TlsFileValidator.certificateExpiry(tls).orElse(null),
                 core.platform().clock());
+    }
+
+    private static List<String> notes(HistorySampler sampler, RetentionClock retention) {
+        List<String> notes = new ArrayList<>(sampler.notes());
+        retention.describeGap().ifPresent(notes::add);
+        return notes;
     }
 
     @Override

@@ -32,6 +32,7 @@ class BackupSchedulerTest {
     private Instant now = Instant.parse("2026-03-01T10:20:30Z");
     private String failureMessage = "";
     private boolean truncated;
+    private long retentionMs = Long.MAX_VALUE;
 
     private BackupScheduler schedule(int keep, Integer... hours) {
         return scheduler(
@@ -49,6 +50,11 @@ class BackupSchedulerTest {
                     @Override
                     public long wallMs() {
                         return now.toEpochMilli();
+                    }
+
+                    @Override
+                    public long retentionMs() {
+                        return retentionMs;
                     }
 
                     @Override
@@ -96,6 +102,29 @@ class BackupSchedulerTest {
         now = Instant.parse("2026-03-02T09:00:00Z");
         schedule(7, 2, 14).runIfDue();
         assertThat(files()).hasSize(3).last().isEqualTo("mainstay-node_1-20260302T090000Z.backup");
+    }
+
+    @Test
+    void aBackupFromTheFutureStopsNoBackupAndIsKept() throws IOException {
+        BackupScheduler schedule = schedule(1, 0);
+        for (String day : List.of("04-01", "03-01", "03-02")) {
+            now = Instant.parse("2026-%sT00:00:01Z".formatted(day));
+            schedule.runIfDue();
+        }
+        assertThat(files())
+                .containsExactly(
+                        "mainstay-node_1-20260302T000001Z.backup",
+                        "mainstay-node_1-20260401T000001Z.backup");
+    }
+
+    @Test
+    void backupsAreCreatedButNotPrunedAfterAGap() throws IOException {
+        BackupScheduler schedule = schedule(1, 0);
+        schedule.runIfDue();
+        retentionMs = now.toEpochMilli();
+        now = now.plusSeconds(30 * 86_400);
+        schedule.runIfDue();
+        assertThat(files()).hasSize(2);
     }
 
     @Test

@@ -237,7 +237,7 @@ final class MachineCatalog {
                             ScheduledJobMachine::new,
                             ScheduledJobCommand.class,
                             ScheduledJobCommand::encode,
-                            _ -> ScheduledJobCommand.LEVEL),
+                            ScheduledJobCommand::levelOf),
                     GoldenMachine.of(
                             MessageTopicMachine::new,
                             io.mainstay.transactions.topic.command.MessageTopicCommand.class,

@@ -32,6 +32,7 @@ final class KeyspaceLeader {
                     RpcMethod.Codec.FLAG,
                     RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
 
+    private static final long MAX_AHEAD_MS = 1_000;
     private static final int MIN_EXPIRED_KEYS = 1_000;
     private static final int MAX_EXPIRED_KEYS = 8_000;
     private static final Duration LIMIT_INTERVAL = Duration.ofSeconds(10);
@@ -56,9 +57,12 @@ final class KeyspaceLeader {
 
     private void maintain(int maxKeys) {
         KeyspaceState view = replica.machine().view();
+        long nowMs = replica.group().timeMs();
+        // Reads use the time of the last command if that is later, so a step back needs a command.
         boolean isDue =
                 !view.isInitialized()
-                        || view.keyspace().nextDeadlineMs() < replica.group().timeMs();
+                        || view.keyspace().nextDeadlineMs() < nowMs
+                        || view.timeMs() - nowMs > MAX_AHEAD_MS;
         if (!isDue || isWriting.getAndSet(true)) {
             return;
         }

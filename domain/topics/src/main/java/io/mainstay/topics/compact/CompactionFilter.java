@@ -44,7 +44,8 @@ public final class CompactionFilter {
             long deleteRetentionMs) {
         this.offsetMap = offsetMap;
         this.nowMs = nowMs;
-        this.deleteHorizonMs = nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs);
+        this.deleteHorizonMs =
+                nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - Math.max(0, nowMs));
         for (AbortedTransactionEntry transaction : aborted) {
             this.aborted
                     .computeIfAbsent(transaction.producerId(), id -> new TreeMap<>())

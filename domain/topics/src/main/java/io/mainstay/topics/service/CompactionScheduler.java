@@ -77,7 +77,9 @@ final class CompactionScheduler {
             return;
         }
         try {
-            long nowMs = group.group().timeMs();
+            long nowMs = group.group().retentionTimeMs();
+            // A new tombstone is kept from the present on, also while retention ignores a gap.
+            long gapMs = Math.max(0, group.group().timeMs() - nowMs);
             long limit = limitOffset(topic, view, nowMs);
             if (limit > Math.max(view.start(), view.compaction().end())
                     && isDue(topic, view, nowMs)) {
@@ -86,7 +88,10 @@ final class CompactionScheduler {
                                 new KeyOffsetMap(OFFSET_MAP_BYTES),
                                 view.aborted(),
                                 nowMs,
-                                topic.number(TopicSetting.DELETE_RETENTION_MS));
+                                gapMs
+                                        + Math.min(
+                                                topic.number(TopicSetting.DELETE_RETENTION_MS),
+                                                Long.MAX_VALUE - gapMs));
                 boolean done =
                         new CompactionPass(view, new RaftStorage(group, view.id()), filter)
                                 .run(limit);

@@ -19,7 +19,7 @@ record ProducerExpirer(
             return;
         }
         for (PartitionRaftGroup group : groups) {
-            long dueBeforeMs = group.group().timeMs() - idleMs - idleMs / SLACK_DIVISOR;
+            long dueBeforeMs = group.group().retentionTimeMs() - idleMs - idleMs / SLACK_DIVISOR;
             if (group.isLeader()
                     && group.machine().producerBytes() > 0
                     && group.machine().producersIdleSinceMs() <= dueBeforeMs) {

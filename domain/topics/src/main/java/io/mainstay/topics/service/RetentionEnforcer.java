@@ -72,7 +72,7 @@ final class RetentionEnforcer {
         if (RetentionRules.needsMark(topic, view, nowMs)) {
             marks.put(partition, new ArrivalMark(view.end(), nowMs));
         }
-        long start = RetentionRules.retainedFrom(topic, view, nowMs);
+        long start = RetentionRules.retainedFrom(topic, view, group.group().retentionTimeMs());
         if (start > view.start()) {
             group.proposeFreeing(
                     PartitionCommandCodec.truncate(view.id(), start),

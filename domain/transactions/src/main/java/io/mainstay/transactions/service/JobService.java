@@ -37,6 +37,7 @@ import java.util.regex.Pattern;
 /// the log.
 final class JobService {
 
+    private static final Duration RESCHEDULE_INTERVAL = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
     private static final int GROUP = GroupKind.DATA.id(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
@@ -74,6 +75,7 @@ final class JobService {
         service.onLeader(
                 leader -> {
                     leader.every(TICK, () -> fireDue(leader.replica()));
+                    leader.every(RESCHEDULE_INTERVAL, () -> rescheduleSkipped(leader.replica()));
                     return LeaderContext.NOTHING_TO_CLOSE;
                 });
     }
@@ -190,7 +192,9 @@ final class JobService {
         service.write(
                 GROUP,
                 new EncodedCommand(
-                        ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command), freesSpace),
+                        ScheduledJobCommand.levelOf(command),
+                        ScheduledJobCommand.encode(command),
+                        freesSpace),
                 result ->
                         done.accept(
                                 result.orElse(
@@ -221,6 +225,24 @@ final class JobService {
         for (ScheduledJob job : leader.machine().all()) {
             if (job.nextMs() <= nowMs) {
                 fire(job, nowMs);
+            }
+        }
+    }
+
+    /// Finds the jobs that would skip runs, because their due time is from a clock that was ahead.
+    private void rescheduleSkipped(Replica<ScheduledJobMachine, JobOutcome> leader) {
+        long afterMs = leader.group().timeMs() + RESCHEDULE_INTERVAL.toMillis();
+        for (ScheduledJob job : leader.machine().all()) {
+            if (clock.allowsSteps()
+                    && job.nextMs() > afterMs
+                    && job.nextMs() != ScheduledJob.NEVER) {
+                long next = JobSchedule.parse(job.schedule(), job.zone()).next(afterMs);
+                if (next < job.nextMs()) {
+                    submit(
+                            new ScheduledJobCommand.Rescheduled(job.name(), job.nextMs(), next),
+                            true,
+                            _ -> {});
+                }
             }
         }
     }

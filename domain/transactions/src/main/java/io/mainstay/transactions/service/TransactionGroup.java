@@ -182,7 +182,7 @@ final class TransactionGroup {
 
     /// Purges ended transactions that exceed the count limit or the retention time.
     void purgeEnded(int maxRetained, long retentionMs) {
-        long oldestKeptMs = replica.group().timeMs() - retentionMs;
+        long oldestKeptMs = replica.group().retentionTimeMs() - retentionMs;
         if (isLeader() && (retainedCount() > maxRetained || machine.oldestEndMs() < oldestKeptMs)) {
             submitEnding(new Purge(maxRetained, oldestKeptMs), _ -> {});
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /// count. A node takes tokens by writing the remainder with a compare-and-set.
 final class ZnodeTokenBucketStore implements SharedTokenBuckets {
 
+    private static final long MAX_SKEW_MS = 30_000;
     private static final String ROOT = GatewayZnodes.ROOT + "/limits";
 
     /// Time for which an unused bucket is kept after it has refilled.
@@ -48,13 +49,13 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
             return new Bucket(in.number(), in.number());
         }
 
-        /// Returns the bucket refilled up to `nowMs`. Its time never moves backwards, although node
-        /// clocks differ.
+        /// Returns the bucket refilled up to `nowMs`. Its time moves backwards only after a step of the
+        /// clock, and not for the skew between nodes.
         Bucket refilledAt(long nowMs, double rate, long burst) {
             long elapsedMs = Math.max(0, nowMs - updatedAtMs);
             return new Bucket(
                     (long) Math.min(burst * 1_000.0, milliTokens + elapsedMs * rate),
-                    Math.max(updatedAtMs, nowMs));
+                    updatedAtMs - nowMs > MAX_SKEW_MS ? nowMs : Math.max(updatedAtMs, nowMs));
         }
     }
 

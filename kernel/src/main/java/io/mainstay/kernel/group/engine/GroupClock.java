@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 /// minute must not expire early because of a failover.
 ///
 /// Each replica extrapolates from the last leader timestamp that it applied. The leader slews the
-/// time toward its own wall clock, by at most 1/[#SLEW_DIVISOR] of the elapsed time. The time never
-/// goes back.
+/// time toward its own wall clock, by at most 1/[#SLEW_DIVISOR] of the elapsed time. A larger difference
+/// than [#STEP_NANOS] is corrected at once, in either direction, if the clock [allows it][Clock#allowsSteps].
+/// While the clock is not [trusted][Clock#isTrusted], the time continues from the last timestamp.
 ///
 /// A sole voter has no other clock to agree with, so it jumps forward to its wall clock: the
 /// machine was suspended or off, and that time has really passed.
@@ -21,6 +22,8 @@ public class GroupClock {
 
     /// A slew rate of 5 %: a skew of one minute is corrected in twenty minutes.
     private static final int SLEW_DIVISOR = 20;
+
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Clock clock;
 
@@ -45,28 +48,40 @@ public class GroupClock {
         return TimeUnit.NANOSECONDS.toMillis(now(anchor, clock.nanoTime(), soleVoter));
     }
 
-    /// Returns the timestamp for entries appended now. It is not before any timestamp issued or
-    /// applied so far.
+    /// Returns the timestamp for entries appended now. Except after a step, it is not before any
+    /// timestamp issued or applied so far.
     public synchronized long nextTimestamp(boolean soleVoter) {
         Anchor last = anchor;
         long at = clock.nanoTime();
-        long now = Math.max(last.nanos, now(last, at, soleVoter));
-        anchor = new Anchor(now, at, true);
+        boolean isTrusted = clock.isTrusted();
+        long now = now(last, at, soleVoter);
+        anchor = new Anchor(now, at, last.continuous || isTrusted);
         return TimeUnit.NANOSECONDS.toMillis(now);
     }
 
     private long now(Anchor last, long at, boolean soleVoter) {
+        boolean isTrusted = clock.isTrusted();
         long wall = wallNanos();
+        long elapsed = last.continuous ? Math.max(0, at - last.atNanos) : 0;
+        long extrapolated = last.nanos + elapsed;
+        if (!isTrusted) {
+            return extrapolated;
+        }
+        if (isStep(extrapolated, wall)) {
+            return wall;
+        }
         if (!last.continuous) {
             return Math.max(last.nanos, wall);
         }
-        long elapsed = Math.max(0, at - last.atNanos);
-        long extrapolated = last.nanos + elapsed;
         if (soleVoter && wall > extrapolated) {
             return wall;
         }
         return extrapolated
                 + Math.clamp(wall - extrapolated, -elapsed / SLEW_DIVISOR, elapsed / SLEW_DIVISOR);
+    }
+
+    private boolean isStep(long fromNanos, long toNanos) {
+        return Math.abs(toNanos - fromNanos) > STEP_NANOS && clock.allowsSteps();
     }
 
     /// Returns this node's wall clock.
@@ -82,7 +97,10 @@ public class GroupClock {
         Anchor last = anchor;
         long at = clock.nanoTime();
         long timestamp = TimeUnit.MILLISECONDS.toNanos(timestampMs);
-        if (live || timestamp > last.nanos) {
+        if (timestamp < last.nanos - STEP_NANOS && (!last.continuous || clock.allowsSteps())) {
+            // The leader has stepped back, or this replica catches up.
+            anchor = new Anchor(timestamp, at, false);
+        } else if (live || timestamp > last.nanos) {
             // The timestamp was in transit for a while, and the leader's time advances at least at
             // this rate.
             long elapsed = last.continuous ? Math.max(0, at - last.atNanos) : 0;

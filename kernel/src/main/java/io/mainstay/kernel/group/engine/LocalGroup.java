@@ -550,6 +550,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         return time.nowMs(soleVoter);
     }
 
+    @Override
+    public long retentionTimeMs() {
+        return Math.min(timeMs(), clock.retentionMs());
+    }
+
     /// Handles an entry or snapshot that a later release wrote. The replica continues to replicate
     /// and vote, but its views stop advancing and it does not lead. Apply thread only.
     void onNewerFormat(NewerFormatException exception, long offset) {

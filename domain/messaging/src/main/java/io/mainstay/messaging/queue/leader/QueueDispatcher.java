@@ -110,6 +110,10 @@ public final class QueueDispatcher {
         return group.timeMs();
     }
 
+    long retentionTimeMs() {
+        return group.retentionTimeMs();
+    }
+
     /// Returns the services from outside this raft group.
     DispatcherContext context() {
         return context;
@@ -442,6 +446,13 @@ public final class QueueDispatcher {
         iterating = true;
         try {
             inbox.run(recovering);
+            if (timers.hasSteppedBack(nowMs())) {
+                iterationAfterMs = Long.MAX_VALUE;
+                for (AbstractLeaderQueue queue : List.copyOf(queues.all())) {
+                    queue.wakeAtMs = 0;
+                    wake(queue);
+                }
+            }
             if (iterationAfterMs <= nowMs()) {
                 iterationAfterMs = Long.MAX_VALUE;
             }

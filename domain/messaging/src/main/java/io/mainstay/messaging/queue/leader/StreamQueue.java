@@ -186,10 +186,17 @@ class StreamQueue extends AbstractLeaderQueue {
                 settings.maxAgeMs() < 0
                         ? Long.MAX_VALUE
                         : level.entry(level.floor()).timeMs() + settings.maxAgeMs();
-        long dueMs = overSizeLimit ? now : expiresMs;
+        long retentionMs = dispatcher.retentionTimeMs();
+        boolean isExpired = expiresMs <= retentionMs;
+        // While retention ignores a gap in the time, the message may be due at any moment.
+        long dueMs =
+                overSizeLimit || isExpired
+                        ? now
+                        : Math.max(expiresMs, now + (expiresMs <= now ? RETENTION_INTERVAL_MS : 0));
         if (dueMs == Long.MAX_VALUE) {
             return;
         }
+        lastRetentionMs = Math.min(lastRetentionMs, now);
         dueMs = Math.max(dueMs, lastRetentionMs + RETENTION_INTERVAL_MS);
         if (dueMs > now) {
             dispatcher.wake(this, dueMs);
@@ -199,8 +206,8 @@ class StreamQueue extends AbstractLeaderQueue {
         if (overSizeLimit) {
             upTo = Math.min(level.firstWithin(settings.maxBytes()), level.tail() - 1);
         }
-        if (expiresMs <= now) {
-            upTo = Math.max(upTo, level.firstSince(now - settings.maxAgeMs() + 1));
+        if (isExpired) {
+            upTo = Math.max(upTo, level.firstSince(retentionMs - settings.maxAgeMs() + 1));
         }
         lastRetentionMs = now;
         dispatcher.enqueueCommand(new QueueCommand.Truncate(view.id(), upTo));

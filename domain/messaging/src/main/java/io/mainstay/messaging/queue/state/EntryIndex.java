@@ -400,22 +400,17 @@ final class EntryIndex {
     }
 
     /// Returns the start of the first block from `floor` on whose last entry is from `timeMs` or
-    /// later; `tail` if there is none. Times never decrease.
+    /// later; `tail` if there is none. The search is linear, because times decrease after a step of the clock.
     long firstBlockSince(long floor, long tail, long timeMs) {
         if (floor >= tail) {
             return tail;
         }
-        int low = indexOf(floor);
-        int high = slots.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (slots.get(middle).summary.lastMs >= timeMs) {
-                high = middle;
-            } else {
-                low = middle + 1;
+        for (int i = indexOf(floor); i < slots.size(); i++) {
+            if (slots.get(i).summary.lastMs >= timeMs) {
+                return slots.get(i).from;
             }
         }
-        return low == slots.size() ? tail : slots.get(low).from;
+        return tail;
     }
 
     boolean isInHeap(long number) {

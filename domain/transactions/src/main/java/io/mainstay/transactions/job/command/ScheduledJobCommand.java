@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 /// 1 put    | job
 /// 2 remove | name
 /// 3 fired  | name | due | gid | next
+/// 4 rescheduled | name | due | next
 /// ```
 public sealed interface ScheduledJobCommand {
 
@@ -28,6 +29,13 @@ public sealed interface ScheduledJobCommand {
     /// Records that the transaction for this due time has been created.
     record Fired(String name, long dueMs, String gid, long nextMs) implements ScheduledJobCommand {}
 
+    /// Moves a due time that was computed before the clock stepped back.
+    record Rescheduled(String name, long dueMs, long nextMs) implements ScheduledJobCommand {}
+
+    static int levelOf(ScheduledJobCommand command) {
+        return command instanceof Rescheduled ? FormatLevel.V0_4 : LEVEL;
+    }
+
     static ByteBuffer encode(ScheduledJobCommand command) {
         FieldWriter out = new FieldWriter(256);
         switch (command) {
@@ -35,6 +43,8 @@ public sealed interface ScheduledJobCommand {
             case Remove(String name) -> out.number(2).text(name);
             case Fired(String name, long dueMs, String gid, long nextMs) ->
                     out.number(3).text(name).number(dueMs).text(gid).number(nextMs);
+            case Rescheduled(String name, long dueMs, long nextMs) ->
+                    out.number(4).text(name).number(dueMs).number(nextMs);
         }
         return out.finish();
     }
@@ -44,11 +54,14 @@ public sealed interface ScheduledJobCommand {
         FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
-        Check.that(kind >= 1 && kind <= 3, "Unknown job command type %d", kind);
+        Check.that(kind >= 1 && kind <= 4, "Unknown job command type %d", kind);
         if (kind == 1) {
             return new Put(read(in));
         }
         String name = in.text();
+        if (kind == 4) {
+            return new Rescheduled(name, in.number(), in.number());
+        }
         return kind == 2 ? new Remove(name) : new Fired(name, in.number(), in.text(), in.number());
     }
 

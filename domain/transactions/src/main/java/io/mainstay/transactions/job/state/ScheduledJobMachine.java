@@ -11,6 +11,7 @@ import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Remove;
+import io.mainstay.transactions.job.command.ScheduledJobCommand.Rescheduled;
 
 import java.nio.ByteBuffer;
 
@@ -36,6 +37,7 @@ public final class ScheduledJobMachine
                     case Remove(String name) ->
                             remove(name) ? new JobOutcome.Done() : new JobOutcome.NotFound();
                     case Fired fired -> recordRun(fired);
+                    case Rescheduled moved -> reschedule(moved);
                 });
     }
 
@@ -56,6 +58,15 @@ public final class ScheduledJobMachine
             return new JobOutcome.NotFound();
         }
         put(job.withLastRun(fired.dueMs(), fired.gid(), fired.nextMs()));
+        return new JobOutcome.Done();
+    }
+
+    private JobOutcome reschedule(Rescheduled moved) {
+        ScheduledJob job = find(moved.name());
+        if (job == null || job.nextMs() != moved.dueMs()) {
+            return new JobOutcome.NotFound();
+        }
+        put(job.withLastRun(job.lastMs(), job.lastGid(), moved.nextMs()));
         return new JobOutcome.Done();
     }
 

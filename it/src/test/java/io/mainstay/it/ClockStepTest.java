@@ -1,0 +1,153 @@
+package io.mainstay.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import redis.clients.jedis.Jedis;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Steps the clock of a node's process with libfaketime.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class ClockStepTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final long DAY_SECONDS = 86_400;
+
+    @TempDir Path home;
+
+    private void setClock(String offset) throws IOException {
+        Files.move(
+                Files.writeString(home.resolve("offset.new"), offset),
+                home.resolve("offset"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Path javaWithFakeTime() throws IOException {
+        Path wrapper =
+                Files.writeString(
+                        home.resolve("java"),
+                        """
+                #!/bin/sh
+                LD_PRELOAD=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1) || exit 1
+                export LD_PRELOAD FAKETIME_TIMESTAMP_FILE='%s' FAKETIME_CACHE_DURATION=1
+                export FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0
+                exec '%s' "$@"
+                """
+                                .formatted(home.resolve("offset"), JavaProcess.sameJava()));
+        return Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static Map<String, Object> kafka(NodeProcess node) {
+        return Map.of("bootstrap.servers", node.address() + ":" + node.port("kafka"));
+    }
+
+    private static long daysAhead(NodeProcess node) {
+        try (Jedis redis = new Jedis(node.address(), node.port("redis"), 30_000)) {
+            long seconds = Long.parseLong(redis.eval("return redis.call('time')[1]").toString());
+            return Math.round((seconds - System.currentTimeMillis() / 1_000.0) / DAY_SECONDS);
+        }
+    }
+
+    private static long firstOffset(Admin admin, String topic) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        return admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                .partitionResult(partition)
+                .get()
+                .offset();
+    }
+
+    /// Writes a record with a retention of a week, and waits until retention has deleted one with a millisecond.
+    private static void assertRetained(NodeProcess node) throws Exception {
+        try (Admin admin = Admin.create(kafka(node));
+                var producer =
+                        new KafkaProducer<>(
+                                kafka(node), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("week", "v")).get();
+            // The second deletion follows a whole pass.
+            for (int pass = 0; pass < 2; pass++) {
+                long offset = producer.send(new ProducerRecord<>("instant", "v")).get().offset();
+                Conditions.await(
+                        "a pass of retention",
+                        TIMEOUT,
+                        () -> firstOffset(admin, "instant") > offset);
+            }
+            assertThat(firstOffset(admin, "week")).isZero();
+        }
+    }
+
+    private static String overview(NodeProcess node) throws Exception {
+        return TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
+    }
+
+    private long backups() throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("backups"))) {
+            return files.filter(file -> file.toString().endsWith(".backup")).count();
+        }
+    }
+
+    @Test
+    void aClockThatWasAheadDeletesNothingAndItsCorrectionBringsTheTimeBack() throws Exception {
+        setClock("+0");
+        Files.createDirectory(home.resolve("backups"));
+        try (NodeProcess node =
+                NodeProcess.start(
+                        javaWithFakeTime(),
+                        List.of(),
+                        home,
+                        "backup.folder=" + home.resolve("backups"),
+                        "backup.keep=1")) {
+            try (Admin admin = Admin.create(kafka(node))) {
+                admin.createTopics(
+                                List.of(
+                                        new NewTopic("week", 1, (short) 1),
+                                        new NewTopic("instant", 1, (short) 1)
+                                                .configs(Map.of("retention.ms", "1"))))
+                        .all()
+                        .get();
+            }
+            Conditions.await("the first backup", TIMEOUT, () -> backups() == 1);
+
+            setClock("+30d");
+            Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == 30);
+            assertRetained(node);
+            Conditions.await("a backup beside the old one", TIMEOUT, () -> backups() == 2);
+            node.kill();
+            node.restart();
+            assertThat(overview(node)).contains("retention ignores that gap");
+
+            setClock("+0");
+            Conditions.await("the correction", TIMEOUT, () -> daysAhead(node) == 0);
+            try (Jedis redis = new Jedis(node.address(), node.port("redis"), 30_000)) {
+                redis.set("session", "x");
+                redis.expireAt("session", System.currentTimeMillis() / 1_000 + 3_600);
+                assertThat(redis.exists("session")).isTrue();
+            }
+            assertRetained(node);
+            assertThat(overview(node)).doesNotContain("retention ignores that gap");
+        }
+    }
+}
