@@ -65,6 +65,9 @@ final class BufferGuard extends ReadGate {
     private int pausedSeconds;
     private boolean isDisconnected;
 
+    /// Whether the present request has waited for [#STALL_SECONDS] behind others, which may all stall.
+    private boolean hasWaitedForCrowd;
+
     BufferGuard(String protocol, TcpConnection connection, ConnectionMemory memory) {
         this.protocol = protocol;
         this.connection = connection;
@@ -90,6 +93,9 @@ final class BufferGuard extends ReadGate {
                             context.executor(),
                             () -> check(context),
                             () -> poolWait = null);
+            if (requests.equals(pool)) {
+                poolWait.limitTo(STALL_SECONDS, () -> hasWaitedForCrowd = true);
+            }
         }
         if (waitsForPool() || pool.isFull()) {
             onInput(context);
@@ -110,6 +116,7 @@ final class BufferGuard extends ReadGate {
         long input = connection.incompleteInputBytes();
         boolean hasGrown = input > lastInputBytes;
         lastInputBytes = input;
+        hasWaitedForCrowd &= input > 0;
         if (throttle == null && input > ALLOWANCE_BYTES && chargesPool) {
             throttle = new InputThrottle(memory, context.executor(), () -> check(context));
         }
@@ -158,8 +165,11 @@ final class BufferGuard extends ReadGate {
     }
 
     private @Nullable MemoryPool poolToAwait() {
-        if (isNewcomerToCrowd() && connection.incompleteInputBytes() >= UNCOUNTED_BYTES / 2) {
-            return pool;
+        if (isNewcomerToCrowd()) {
+            long input = connection.incompleteInputBytes();
+            if (input >= UNCOUNTED_BYTES / 2 && input <= UNCOUNTED_BYTES && !hasWaitedForCrowd) {
+                return pool;
+            }
         }
         return connection.poolToAwait();
     }

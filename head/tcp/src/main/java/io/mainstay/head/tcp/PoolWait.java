@@ -25,6 +25,7 @@ final class PoolWait {
     private final Runnable onRoom;
     private final Runnable onClosed;
     private @Nullable Future<?> expiry;
+    private @Nullable Future<?> deadline;
     private long readBytes;
     private boolean isClosed;
 
@@ -35,6 +36,19 @@ final class PoolWait {
         this.onClosed = onClosed;
         // The pool's maintenance repeats a wakeup that this call has missed.
         pool.whenRoom(waiter, RESERVED_BYTES);
+    }
+
+    /// Ends the wait without a reservation if it lasts that long.
+    void limitTo(int seconds, Runnable onTimeout) {
+        deadline =
+                loop.schedule(
+                        () -> {
+                            close();
+                            onTimeout.run();
+                            onRoom.run();
+                        },
+                        seconds,
+                        TimeUnit.SECONDS);
     }
 
     private void wake() {
@@ -75,6 +89,9 @@ final class PoolWait {
         isClosed = true;
         if (expiry != null) {
             expiry.cancel(false);
+        }
+        if (deadline != null) {
+            deadline.cancel(false);
         }
         account.pool().cancel(waiter);
         account.close();

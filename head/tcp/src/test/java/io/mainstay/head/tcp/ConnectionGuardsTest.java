@@ -222,6 +222,23 @@ class ConnectionGuardsTest {
     }
 
     @Test
+    void aNewRequestWaitsForACrowdOnlyUntilThereIsRoomOrItHasWaitedLong() {
+        memory.held().add(15 * MIB);
+        Client patient = new Client(true).send(5 << 10);
+        assertThat(patient.isRead()).isFalse();
+        pass(BufferGuard.STALL_SECONDS, patient);
+        assertThat(patient.send(2 << 10).isRead()).isTrue();
+
+        Client lucky = new Client(true).send(5 << 10);
+        assertThat(lucky.isRead()).isFalse();
+        memory.held().release(15 * MIB);
+        pass(1, lucky);
+        assertThat(lucky.isRead()).isTrue();
+        pass(1, lucky);
+        assertThat(memory.held().usedBytes()).isZero();
+    }
+
+    @Test
     void aStalledClientIsKeptWhileMemoryIsPlentiful() {
         Client stalled = new Client(true).send(MIB);
         pass(10 * BufferGuard.STALL_SECONDS, stalled);
