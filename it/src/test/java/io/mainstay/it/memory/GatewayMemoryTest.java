@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -58,6 +59,7 @@ class GatewayMemoryTest {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<AutoCloseable> clients = new ArrayList<>();
     private final Semaphore held = new Semaphore(0);
+    private final CountDownLatch testEnd = new CountDownLatch(1);
     private HttpServer service;
     private NodeProcess node;
     private final int port = ReservedPorts.reserve();
@@ -107,7 +109,7 @@ class GatewayMemoryTest {
             String path = exchange.getRequestURI().getPath();
             if (path.endsWith("/held")) {
                 held.release();
-                Thread.sleep(Long.MAX_VALUE);
+                testEnd.await();
             }
             int length =
                     path.endsWith("/small")
@@ -138,6 +140,7 @@ class GatewayMemoryTest {
             }
             Conditions.await("empty buffers", TIMEOUT, () -> FullStores.hasEmptyBuffers(node));
         } finally {
+            testEnd.countDown();
             service.stop(0);
             threads.shutdownNow();
         }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// The time by which a node deletes data for its age. It follows the [ClusterTime], except across a gap:
 /// a large step forward, or a long downtime, which a node cannot tell apart. It then continues from before the
-/// gap, until the hold has passed on any node, or the clock returns. Thread-safe.
+/// gap, until the hold ends on any node, or the clock is corrected. Thread-safe.
 public final class RetentionClock {
 
     /// Earlier than any data, so nothing is deleted. Durations can still be subtracted from it.
