@@ -1,6 +1,7 @@
 package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.TestNode;
@@ -35,13 +36,22 @@ import java.io.DataInputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /// Sends each request in its oldest version, whose response format lacks the fields that were added
 /// later.
 class OldestVersionsTest {
 
     private static final String TOPIC = "old";
+
+    /// As in Kafka, a node is named as the coordinator before it has loaded the groups.
+    private static final Set<Errors> COORDINATOR_STARTING =
+            Set.of(
+                    Errors.NOT_COORDINATOR,
+                    Errors.COORDINATOR_NOT_AVAILABLE,
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
     @TempDir Path directory;
 
@@ -82,6 +92,12 @@ class OldestVersionsTest {
                                                 .setResourceName(TOPIC))));
     }
 
+    private static Set<Errors> errorsOf(RawKafkaClient client, ApiMessage request)
+            throws Exception {
+        client.send(request, ApiKeys.forId(request.apiKey()).oldestVersion());
+        return client.receive(AbstractResponse.class).errorCounts().keySet();
+    }
+
     @Test
     void eachRequestIsServedInItsOldestVersion() throws Exception {
         try (TestNode node = EmbeddedNode.start(directory)) {
@@ -91,12 +107,13 @@ class OldestVersionsTest {
             try (RawKafkaClient client = new RawKafkaClient(node)) {
                 for (ApiMessage request : requests()) {
                     ApiKeys key = ApiKeys.forId(request.apiKey());
-                    client.send(request, key.oldestVersion());
-                    AbstractResponse response = client.receive(AbstractResponse.class);
-                    assertThat(response.errorCounts().keySet())
-                            .as(key.name)
-                            // A newly created coordinator may still be loading its state.
-                            .isSubsetOf(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+                    Set<Errors> errors =
+                            await().until(
+                                            () -> errorsOf(client, request),
+                                            found ->
+                                                    Collections.disjoint(
+                                                            found, COORDINATOR_STARTING));
+                    assertThat(errors).as(key.name).isSubsetOf(Errors.NONE);
                 }
             }
         }
