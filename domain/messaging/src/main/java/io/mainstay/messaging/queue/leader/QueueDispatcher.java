@@ -74,6 +74,7 @@ public final class QueueDispatcher {
     private boolean recovering;
 
     private boolean iterating;
+    private long iterationMs;
 
     private volatile boolean removed;
 
@@ -108,6 +109,11 @@ public final class QueueDispatcher {
     /// Returns the raft group's time, which timestamps entries and determines what is due.
     long nowMs() {
         return group.timeMs();
+    }
+
+    /// Like [#nowMs], for work on each message: an iteration reads the clocks only once for it.
+    long coarseNowMs() {
+        return iterating ? iterationMs : nowMs();
     }
 
     long retentionTimeMs() {
@@ -230,7 +236,7 @@ public final class QueueDispatcher {
     }
 
     void wake(AbstractLeaderQueue queue, long atMs) {
-        if (atMs < queue.wakeAtMs || queue.wakeAtMs <= nowMs()) {
+        if (atMs < queue.wakeAtMs || queue.wakeAtMs <= coarseNowMs()) {
             queue.wakeAtMs = atMs;
             // Capture only the id: the queue may be deleted long before the timer fires.
             long id = queue.view.id();
@@ -445,18 +451,20 @@ public final class QueueDispatcher {
         }
         iterating = true;
         try {
+            iterationMs = nowMs();
             inbox.run(recovering);
-            if (timers.hasSteppedBack(nowMs())) {
+            iterationMs = nowMs();
+            if (timers.hasSteppedBack(iterationMs)) {
                 iterationAfterMs = Long.MAX_VALUE;
                 for (AbstractLeaderQueue queue : List.copyOf(queues.all())) {
                     queue.wakeAtMs = 0;
                     wake(queue);
                 }
             }
-            if (iterationAfterMs <= nowMs()) {
+            if (iterationAfterMs <= iterationMs) {
                 iterationAfterMs = Long.MAX_VALUE;
             }
-            timers.runDue(nowMs());
+            timers.runDue(iterationMs);
             boolean more = streamReplicas.deliver();
             if (!recovering) {
                 for (AbstractLeaderQueue queue : List.copyOf(dirty)) {

@@ -39,7 +39,7 @@ final class UnackedMessages {
         owner.unackedCount++;
         long timeoutMs = timeoutMs();
         if (timeoutMs > 0) {
-            long now = dispatcher.nowMs();
+            long now = dispatcher.coarseNowMs();
             deliveredAtMs.put(sequence, now);
             dispatcher.wake(queue, now + timeoutMs);
         }
