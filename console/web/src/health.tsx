@@ -10,7 +10,7 @@ import { Text } from "./text";
 /** The code of a problem that the console shows in more detail than the node's message. */
 const EVICTIONS_SUSPENDED = "evictions-held";
 /** The problems that do not make requests fail yet. */
-const WARNINGS = new Set(["certificate-ends", "consumer-lag-growing", "documents-near-limit", "queue-backlog-growing", "redis-near-limit", "state-near-limit", "znodes-near-limit"]);
+const WARNINGS = new Set(["buffers-full", "certificate-ends", "consumer-lag-growing", "documents-near-limit", "queue-backlog-growing", "redis-near-limit", "state-near-limit", "znodes-near-limit"]);
 const EXPANDED_EVENTS = 3;
 const MAX_MESSAGE_LENGTH = 2_000;
 

@@ -34,6 +34,7 @@ public final class MemoryPool {
     private final Map<Runnable, Long> waiters = new LinkedHashMap<>();
 
     private volatile boolean hasWaiters;
+    private volatile boolean hasRejected;
     private volatile long limitBytes;
     private volatile long reportedBytes;
     private volatile Runnable shrinker = () -> {};
@@ -90,6 +91,13 @@ public final class MemoryPool {
         return usedBytes.get() / 2 >= limitBytes();
     }
 
+    /// Returns whether the pool is full, or has rejected a request since the last call.
+    public boolean takeShortage() {
+        boolean wasShort = hasRejected;
+        hasRejected = false;
+        return wasShort || isFull();
+    }
+
     /// Counts memory regardless of the limit.
     ///
     /// @param bytes negative for a release, which may run waiters on this thread
@@ -125,6 +133,7 @@ public final class MemoryPool {
         while (true) {
             long used = usedBytes.get();
             if (used > ownBytes && used + bytes > limitBytes()) {
+                (parent == null ? this : parent).hasRejected = true;
                 return false;
             }
             if (usedBytes.compareAndSet(used, used + bytes)) {

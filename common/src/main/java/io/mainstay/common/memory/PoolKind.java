@@ -125,6 +125,11 @@ public enum PoolKind {
             Branch.DIRECT,
             3,
             "Unread HTTP and gRPC responses, and what the gateway relays"),
+    GATEWAY_HTTP2(
+            "gateway-http2",
+            Branch.DIRECT,
+            4,
+            "HTTP/2 data that the gateway cannot relay yet, counted twice"),
     QUEUE_DELIVERIES(
             "queue-deliveries",
             Branch.DIRECT,

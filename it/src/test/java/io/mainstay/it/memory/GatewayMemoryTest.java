@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -60,6 +61,7 @@ class GatewayMemoryTest {
     private final List<AutoCloseable> clients = new ArrayList<>();
     private final Semaphore held = new Semaphore(0);
     private final CountDownLatch testEnd = new CountDownLatch(1);
+    private final Http2Peers http2 = new Http2Peers();
     private HttpServer service;
     private NodeProcess node;
     private final int port = ReservedPorts.reserve();
@@ -82,6 +84,8 @@ class GatewayMemoryTest {
                         "LocalResponseCache=10m,1GB",
                         "once",
                         "IdempotencyKey",
+                        "retry",
+                        "Retry=3,BAD_GATEWAY,POST",
                         "plain",
                         "AddResponseHeader=A,b")
                 .forEach(
@@ -93,6 +97,10 @@ class GatewayMemoryTest {
                                                         service.getAddress().getPort(),
                                                         id,
                                                         filter)));
+        routes.append(
+                "  - {id: grpc, uri: 'http://127.0.0.1:%d', predicates: ['Path=/grpc/**']}\n"
+                        .formatted(http2.startService()));
+        clients.add(http2);
         Path file = Files.writeString(home.resolve("routes.yml"), routes);
         node =
                 NodeProcess.start(
@@ -105,8 +113,10 @@ class GatewayMemoryTest {
 
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
-            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
             String path = exchange.getRequestURI().getPath();
+            if (!path.startsWith("/retry") && !path.startsWith("/plain")) {
+                exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            }
             if (path.endsWith("/held")) {
                 held.release();
                 testEnd.await();
@@ -135,6 +145,7 @@ class GatewayMemoryTest {
             assertThat(get("/plain/small")).isEqualTo("200 0");
             assertThat(stopped.process().log())
                     .doesNotContain("OutOfMemory", "OutOfDirectMemory", "Memory is low");
+            testEnd.countDown();
             for (AutoCloseable client : clients) {
                 client.close();
             }
@@ -211,6 +222,26 @@ class GatewayMemoryTest {
                     }
                     return rejected.size() > 300;
                 });
+        String retried = "POST /retry/held HTTP/1.1\r\nHost: a\r\nContent-Length: 60000\r\n\r\n";
+        Conditions.await(
+                "the rejection of an upload that could not be retried",
+                TIMEOUT,
+                () -> {
+                    InputStream response = sendAndStall(retried).getInputStream();
+                    Conditions.await(
+                            "its outcome",
+                            TIMEOUT,
+                            () -> response.available() >= 12 || held.tryAcquire());
+                    return response.available() >= 12
+                            && new String(response.readNBytes(12), UTF_8).equals("HTTP/1.1 503");
+                });
+        Conditions.await(
+                "the finding",
+                TIMEOUT,
+                () -> {
+                    sendAndStall(retried);
+                    return FullStores.hasProblem(node, "buffers-full");
+                });
         for (int attempt = 0; attempt < 2; attempt++) {
             InputStream response =
                     sendAndStall(
@@ -235,6 +266,52 @@ class GatewayMemoryTest {
             assertThat(held.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
         }
         assertThat(FullStores.liveBytes(node)).isLessThan(100 << 20);
+    }
+
+    @Test
+    void http2UploadsThatTheServiceDoesNotReadAreBounded() throws Exception {
+        URI base = URI.create("http://" + node.address() + ":" + port);
+
+        for (int i = 0; i < 600; i++) {
+            http2.upload(base.resolve("/plain/held"));
+        }
+
+        Conditions.await(
+                "the rejection of uploads",
+                TIMEOUT.multipliedBy(2),
+                () -> http2.uploadStatuses().contains("503"));
+        assertThat(http2.uploadStatuses()).isSubsetOf("502", "503");
+    }
+
+    private CompletableFuture<Void> callGrpc(int bytesToRead) throws Exception {
+        return http2.download(
+                URI.create("http://" + node.address() + ":" + port + "/grpc/stream"), bytesToRead);
+    }
+
+    @Test
+    void grpcClientsThatStopReadingDoNotStallTheOthers() throws Exception {
+        for (int i = 0; i < 12; i++) {
+            assertThat(callGrpc(1)).succeedsWithin(TIMEOUT);
+        }
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(callGrpc(8 << 20)).succeedsWithin(TIMEOUT);
+        }
+    }
+
+    @Test
+    void grpcResponsesThatAreNotReadAreBounded() throws Exception {
+        for (int i = 0; i < 600; i++) {
+            callGrpc(1).exceptionally(_ -> null).get(1, TimeUnit.MINUTES);
+        }
+
+        Conditions.await(
+                "a complete download",
+                TIMEOUT,
+                () ->
+                        callGrpc(8 << 20)
+                                .handle((_, reset) -> reset == null)
+                                .get(1, TimeUnit.MINUTES));
     }
 
     @Test

@@ -5,11 +5,14 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolBalancer;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.head.base.status.MemoryJson;
 import io.mainstay.head.base.status.MemoryUseJson;
 
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,12 @@ import java.util.function.LongSupplier;
 public final class MemoryMonitor {
 
     private static final int WARNING_PERCENT = 90;
+
+    /// A shorter shortage is ordinary backpressure.
+    private static final int SHORTAGE_CHECKS = 5;
+
+    /// The consecutive health checks at which each pool was short.
+    private final Map<PoolKind, Integer> shortChecks = new EnumMap<>(PoolKind.class);
 
     private final MemoryTree memory;
     private final LongSupplier liveBytes;
@@ -87,6 +96,27 @@ public final class MemoryMonitor {
                 "The memory for stored state is nearly full, and writes that grow these stores are rejected next",
                 "Delete data ('mainstay status --all' lists the size of each store), or give every node a larger heap.",
                 this::storesNearLimit);
+        checks.addNodeCheck(
+                "buffers-full",
+                "Clients wait or are rejected, because these pools of memory are full",
+                "Find the clients that send too much or read too slowly, or give the node more memory.",
+                this::fullPools);
+    }
+
+    synchronized List<String> fullPools() {
+        List<String> full = new ArrayList<>();
+        memory.pools()
+                .byKind()
+                .forEach(
+                        (kind, pool) -> {
+                            if (kind.branch() == PoolKind.Branch.CACHES || !pool.takeShortage()) {
+                                shortChecks.remove(kind);
+                            } else if (shortChecks.merge(kind, 1, Integer::sum)
+                                    >= SHORTAGE_CHECKS) {
+                                full.add(kind.externalName());
+                            }
+                        });
+        return full;
     }
 
     private static Metric bytes(String name, String description) {

@@ -7,11 +7,12 @@ import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.Http2HeaderConverter;
 import io.mainstay.head.gateway.http1.RequestHead;
+import io.mainstay.head.gateway.upstream.Http2InputBacklog;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -24,7 +25,9 @@ import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -57,6 +60,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     private final ClientTraffic traffic;
     private final boolean secure;
     private final @Nullable X509Certificate certificate;
+    private final ChannelFutureListener onConnectionClosed = _ -> closeIfPaused();
     private @Nullable ChannelHandlerContext context;
     private @Nullable ProxyExchange exchange;
     private String host = "";
@@ -111,6 +115,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         InetSocketAddress remote = (InetSocketAddress) from.channel().remoteAddress();
         boolean secure = from.pipeline().get(SslHandler.class) != null;
         X509Certificate certificate = ClientCertificateResolver.fromConnection(from.pipeline());
+        Http2InputBacklog backlog = new Http2InputBacklog(resources.poolContext().http2Input());
         from.pipeline()
                 .addLast(
                         Http2FrameCodecBuilder.forServer()
@@ -120,22 +125,24 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                                                 .maxHeaderListSize(MAX_HEAD_BYTES)
                                                 .initialWindowSize(WINDOW_BYTES))
                                 .build(),
+                        backlog,
                         new Http2MultiplexHandler(
-                                new ChannelInitializer<Channel>() {
+                                new ChannelInitializer<Http2StreamChannel>() {
                                     @Override
-                                    protected void initChannel(Channel stream) {
+                                    protected void initChannel(Http2StreamChannel stream) {
                                         UnreadOutputGuard.addToRelay(
                                                 stream.pipeline(),
                                                 resources.poolContext().unreadOutput());
-                                        stream.pipeline()
-                                                .addLast(
-                                                        new Http2ClientStream(
-                                                                resources,
-                                                                loop,
-                                                                remote,
-                                                                TcpServer.trafficOf(from.channel()),
-                                                                secure,
-                                                                certificate));
+                                        Http2ClientStream handler =
+                                                new Http2ClientStream(
+                                                        resources,
+                                                        loop,
+                                                        remote,
+                                                        TcpServer.trafficOf(from.channel()),
+                                                        secure,
+                                                        certificate);
+                                        stream.pipeline().addLast(handler);
+                                        backlog.add(stream, handler::dropBody);
                                     }
                                 }));
         from.fireChannelRead(first);
@@ -145,6 +152,34 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+        added.channel().parent().closeFuture().addListener(onConnectionClosed);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        removed.channel().parent().closeFuture().removeListener(onConnectionClosed);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext from, Object event) {
+        if (event instanceof Http2ResetFrame) {
+            closeIfPaused();
+        }
+        from.fireUserEventTriggered(event);
+    }
+
+    /// The codec would report the stream's end only after its waiting data is read.
+    private void closeIfPaused() {
+        if (!context().channel().config().isAutoRead()) {
+            context().close();
+        }
+    }
+
+    private void dropBody() {
+        if (exchange != null) {
+            exchange.rejectBody();
+        }
+        setAutoRead(true);
     }
 
     ChannelHandlerContext context() {
@@ -324,8 +359,10 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
 
     @Override
     public void onResponseComplete(boolean keepAlive) {
-        // The codec closes the stream when both sides have ended.
+        // The codec closes the stream when both sides have ended. Unread data would use up the
+        // connection's window.
         exchange = null;
+        setAutoRead(true);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.filter.RequestSize;
+import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
@@ -227,6 +228,10 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                             "was not called: the gateway has no memory to store its response"));
             return;
         }
+        if (mayRepeat(route) && !body.reserveForRetry(head.length())) {
+            rejectBody();
+            return;
+        }
         CircuitBreakerFilter breakerFilter = route.breaker();
         if (breakerFilter != null) {
             CircuitBreaker breaker = resources.breakers().breakerFor(breakerFilter);
@@ -248,6 +253,36 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                 upstreamRequest.prepare(url, route, call, timeoutMs, responseHandler);
         current.setDispatcher(next);
         next.dispatch();
+    }
+
+    /// Whether the route may send the request again, as a retry or to its fallback.
+    private boolean mayRepeat(Route route) {
+        return head.length() != 0
+                && ((route.retry() instanceof RetryFilter retry
+                                && retry.isRetryable(request.method()))
+                        || (route.breaker() instanceof CircuitBreakerFilter breaker
+                                && breaker.fallbackPath(request.variables()) != null));
+    }
+
+    /// Ends the exchange, because there is no memory for its request body.
+    void rejectBody() {
+        if (finished) {
+            return;
+        }
+        if (writer.hasStarted()) {
+            client.abortResponse();
+            onClientDisconnected();
+            return;
+        }
+        if (routeContext != null) {
+            routeContext.abortUpstream();
+        }
+        respondLocally(
+                GatewayErrors.of(
+                        503,
+                        Cause.SHED.code(),
+                        "The gateway has no memory for the request body now",
+                        routeContext == null ? null : routeContext.route().id()));
     }
 
     private void onTimeout(RouteContext current, long timeoutMs) {
@@ -278,13 +313,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             return;
         }
         if (!body.add(chunk) && routeContext != null && !writer.hasStarted()) {
-            routeContext.abortUpstream();
-            respondLocally(
-                    GatewayErrors.of(
-                            503,
-                            Cause.SHED.code(),
-                            "The gateway has no memory for the request body now",
-                            routeContext.route().id()));
+            rejectBody();
             return;
         }
         UpstreamChannel channel = upstream();

@@ -40,6 +40,19 @@ final class RequestBodyBuffer {
         this.retainForRetry = retainForRetry;
     }
 
+    /// Reserves the memory that keeps the body replayable.
+    ///
+    /// @param length negative if it is unknown
+    /// @return false if there is no such memory now
+    boolean reserveForRetry(long length) {
+        return length > MAX_BUFFERED_BYTES
+                || !replayable
+                || memory.tryGrowTo(
+                        length < 0 && !complete
+                                ? MAX_BUFFERED_BYTES
+                                : Math.max(length, bufferedBytes));
+    }
+
     /// @param chunk this buffer takes ownership
     /// @return false if the chunk has to wait, and there is no memory for it
     boolean add(ByteBuf chunk) {

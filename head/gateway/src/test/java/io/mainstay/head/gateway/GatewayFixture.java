@@ -118,7 +118,8 @@ final class GatewayFixture implements AutoCloseable {
                                 _ -> {
                                     throw new IllegalStateException("no TLS here");
                                 },
-                                platform.memory().pool(PoolKind.UNREAD_OUTPUT)),
+                                platform.memory().pool(PoolKind.UNREAD_OUTPUT),
+                                platform.memory().pool(PoolKind.GATEWAY_HTTP2)),
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(false),

@@ -5,54 +5,104 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
+import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
-/// Holds the upstream HTTP/2 connections of one event loop, one per address. Without TLS the
+/// Holds the upstream HTTP/2 connections of one event loop. Without TLS the
 /// service must support HTTP/2 with prior knowledge, as gRPC servers do.
 final class Http2ConnectionPool {
 
-    private static final int WINDOW_BYTES = 1 << 20;
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    /// All clients share a connection, so the data of paused streams must never use up its window.
+    private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
+    /// The limit of one connection, unless the service has a lower one. RFC 9113 recommends at least this.
+    private static final int MAX_STREAMS = 100;
 
     /// A connection that is open or being opened.
     private static final class PooledConnection {
         private @org.jspecify.annotations.Nullable Channel channel;
         private final ArrayDeque<UpstreamListener> waiting = new ArrayDeque<>();
+        private final Http2InputBacklog backlog;
         private int requests;
+        private int openStreams;
+
+        PooledConnection(Http2InputBacklog backlog) {
+            this.backlog = backlog;
+        }
+
+        boolean hasRoom() {
+            if (channel == null) {
+                return waiting.size() < MAX_STREAMS;
+            }
+            return channel.isActive()
+                    && channel.pipeline().get(Http2FrameCodec.class)
+                            instanceof Http2FrameCodec codec
+                    && !codec.connection().goAwayReceived()
+                    && openStreams
+                            < Math.min(MAX_STREAMS, codec.connection().local().maxActiveStreams());
+        }
     }
 
     private final UpstreamConnectionPool pool;
-    private final Map<BackendInstance, PooledConnection> connections = new HashMap<>();
+    private final Map<BackendInstance, List<PooledConnection>> connections = new HashMap<>();
 
     Http2ConnectionPool(UpstreamConnectionPool pool) {
         this.pool = pool;
     }
 
     void acquire(BackendInstance backend, int connectTimeoutMs, UpstreamListener listener) {
-        PooledConnection connection = connections.get(backend);
-        if (connection != null && connection.channel != null && connection.channel.isActive()) {
-            openStream(backend, connection, listener);
-            return;
+        List<PooledConnection> open = connections.computeIfAbsent(backend, _ -> new ArrayList<>());
+        for (PooledConnection connection : open) {
+            if (connection.hasRoom()) {
+                if (connection.channel == null) {
+                    connection.waiting.add(listener);
+                } else {
+                    openStream(backend, connection, listener);
+                }
+                return;
+            }
         }
-        if (connection != null && connection.channel == null) {
-            connection.waiting.add(listener);
-            return;
-        }
-        PooledConnection next = new PooledConnection();
+        PooledConnection next = new PooledConnection(new Http2InputBacklog(pool.http2Input()));
         next.waiting.add(listener);
-        connections.put(backend, next);
+        open.add(next);
         pool.open(backend, connectTimeoutMs, new PendingConnect(backend, next));
+    }
+
+    private void remove(BackendInstance backend, PooledConnection connection) {
+        List<PooledConnection> open = connections.get(backend);
+        if (open != null && open.remove(connection) && open.isEmpty()) {
+            connections.remove(backend);
+        }
+    }
+
+    /// Only the first connection to a service stays open while it is idle.
+    private void onStreamClosed(BackendInstance backend, PooledConnection connection) {
+        if (--connection.openStreams == 0
+                && connection.waiting.isEmpty()
+                && connection.channel != null
+                && connections.getOrDefault(backend, List.of()).indexOf(connection) > 0) {
+            remove(backend, connection);
+            connection.channel.close();
+        }
     }
 
     private void openStream(
             BackendInstance backend, PooledConnection connection, UpstreamListener listener) {
         boolean reused = connection.requests++ > 0;
+        connection.openStreams++;
         Http2UpstreamStream stream = new Http2UpstreamStream(backend, listener, reused);
         new Http2StreamChannelBootstrap(connection.channel)
                 .handler(stream)
@@ -60,11 +110,15 @@ final class Http2ConnectionPool {
                 .addListener(
                         opened -> {
                             if (opened.isSuccess()) {
+                                Http2StreamChannel channel = (Http2StreamChannel) opened.getNow();
                                 UnreadOutputGuard.addToRelay(
-                                        ((Channel) opened.getNow()).pipeline(),
-                                        pool.unreadOutput());
+                                        channel.pipeline(), pool.unreadOutput());
+                                connection.backlog.add(channel, stream::failForMemory);
+                                channel.closeFuture()
+                                        .addListener(_ -> onStreamClosed(backend, connection));
                                 listener.onConnected(stream);
                             } else {
+                                onStreamClosed(backend, connection);
                                 listener.onFailure(
                                         new UpstreamFailure(
                                                 UpstreamFailure.Cause.CLOSED,
@@ -101,6 +155,7 @@ final class Http2ConnectionPool {
                                                             .pushEnabled(false)
                                                             .initialWindowSize(WINDOW_BYTES))
                                             .build(),
+                                    connection.backlog,
                                     // Services never open streams.
                                     new Http2MultiplexHandler(
                                             new ChannelInboundHandlerAdapter() {
@@ -116,7 +171,8 @@ final class Http2ConnectionPool {
         @Override
         public void onConnected(Channel channel) {
             connection.channel = channel;
-            channel.closeFuture().addListener(_ -> connections.remove(backend, connection));
+            channel.writeAndFlush(new DefaultHttp2WindowUpdateFrame(CONNECTION_WINDOW_BYTES));
+            channel.closeFuture().addListener(_ -> remove(backend, connection));
             while (!connection.waiting.isEmpty()) {
                 openStream(backend, connection, connection.waiting.poll());
             }
@@ -124,7 +180,7 @@ final class Http2ConnectionPool {
 
         @Override
         public void onFailure(UpstreamFailure failure) {
-            connections.remove(backend, connection);
+            remove(backend, connection);
             while (!connection.waiting.isEmpty()) {
                 connection.waiting.poll().onFailure(failure);
             }

@@ -162,6 +162,11 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
         }
     }
 
+    void failForMemory() {
+        fail(new UpstreamFailure(Cause.SHED, "sent more than the gateway has memory for"));
+        setAutoRead(true);
+    }
+
     private void fail(UpstreamFailure failure) {
         if (!finished) {
             finished = true;

@@ -57,20 +57,24 @@ public final class UpstreamConnectionPool {
     ///
     /// @param tls for services that use TLS
     /// @param unreadOutput for the bytes that a client or service has not read
+    /// @param http2Input see [Http2InputBacklog]
     public record Context(
             DnsCache dns,
             OutboundPolicy policy,
             Clock clock,
             TlsContextProvider tls,
-            MemoryPool unreadOutput) {
+            MemoryPool unreadOutput,
+            MemoryPool http2Input) {
 
         public static Context of(
                 Threads threads,
                 OutboundPolicy policy,
                 Clock clock,
                 TlsContextProvider tls,
-                MemoryPool unreadOutput) {
-            return new Context(new DnsCache(threads, clock), policy, clock, tls, unreadOutput);
+                MemoryPool unreadOutput,
+                MemoryPool http2Input) {
+            return new Context(
+                    new DnsCache(threads, clock), policy, clock, tls, unreadOutput, http2Input);
         }
     }
 
@@ -88,6 +92,10 @@ public final class UpstreamConnectionPool {
         this.loop = loop;
         this.channelType = channelType;
         this.shared = shared;
+    }
+
+    MemoryPool http2Input() {
+        return shared.http2Input();
     }
 
     MemoryPool unreadOutput() {
