@@ -224,11 +224,17 @@ public final class MemoryPool {
     /// Returns the use on which the limits of the other pools will be based.
     long report() {
         long used = usedBytes.get();
-        reportedBytes = used;
+        // Most pools are unchanged, and a write would evict their fields from the caches of other
+        // cores.
+        if (reportedBytes != used) {
+            reportedBytes = used;
+        }
         return used;
     }
 
     void setLimit(long bytes) {
-        limitBytes = bytes;
+        if (limitBytes != bytes) {
+            limitBytes = bytes;
+        }
     }
 }

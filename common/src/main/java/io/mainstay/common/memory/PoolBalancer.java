@@ -2,8 +2,10 @@ package io.mainstay.common.memory;
 
 import io.mainstay.common.memory.PoolKind.Branch;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /// Sets the limits of a node's [MemoryPool]s, by dynamic thresholds: a pool may take a part of what
@@ -49,7 +51,36 @@ public final class PoolBalancer {
 
     private static final int REPORT_DIVISOR = 512;
 
+    /// A pool with its fixed bounds. Guarded by the balancer.
+    private static final class Member {
+        final PoolKind kind;
+        final MemoryPool pool;
+        final long maxBytes;
+        final long guaranteedBytes;
+        long usedBytes;
+
+        Member(PoolKind kind, MemoryPool pool, long memoryBytes) {
+            this.kind = kind;
+            this.pool = pool;
+            this.maxBytes = kind.max().applyTo(memoryBytes);
+            this.guaranteedBytes = memoryBytes / GUARANTEED_DIVISOR;
+        }
+
+        /// @param freeBytes the memory that all pools leave
+        void setLimit(long freeBytes) {
+            long availableBytes = freeBytes + usedBytes;
+            long shareBytes =
+                    switch (kind.branch()) {
+                        case BUFFERS, DIRECT -> availableBytes / 100 * BUFFER_PERCENT;
+                        case CACHES -> availableBytes / 100 * CACHE_PERCENT;
+                        case RESERVED -> maxBytes;
+                    };
+            pool.setLimit(Math.min(maxBytes, Math.max(guaranteedBytes, shareBytes)));
+        }
+    }
+
     private final JvmMemory jvm;
+    private final List<Member> members = new ArrayList<>();
     private final Map<PoolKind, MemoryPool> pools = new EnumMap<>(PoolKind.class);
     private final TurnQueue directTurns = new TurnQueue();
     private volatile long stateBytes;
@@ -59,7 +90,9 @@ public final class PoolBalancer {
     PoolBalancer(JvmMemory jvm) {
         this.jvm = jvm;
         for (PoolKind kind : PoolKind.values()) {
-            pools.put(kind, new MemoryPool(memoryOf(kind) / REPORT_DIVISOR, this::rebalance));
+            MemoryPool pool = new MemoryPool(memoryOf(kind) / REPORT_DIVISOR, this::rebalance);
+            pools.put(kind, pool);
+            members.add(new Member(kind, pool, memoryOf(kind)));
         }
         rebalance();
     }
@@ -133,37 +166,21 @@ public final class PoolBalancer {
     }
 
     private synchronized void rebalance() {
-        long[] used = new long[pools.size()];
+        long directLimit = directLimitBytes();
         long freeHeap = heapLimitBytes();
-        long freeDirect = directLimitBytes();
-        int index = 0;
-        for (Map.Entry<PoolKind, MemoryPool> entry : pools.entrySet()) {
-            long bytes = entry.getValue().report();
-            used[index++] = bytes;
-            if (isDirect(entry.getKey())) {
-                freeDirect -= bytes;
+        long freeDirect = directLimit;
+        for (Member member : members) {
+            member.usedBytes = member.pool.report();
+            if (isDirect(member.kind)) {
+                freeDirect -= member.usedBytes;
             } else {
-                freeHeap -= bytes;
+                freeHeap -= member.usedBytes;
             }
         }
-        isDirectShort = freeDirect < directLimitBytes() / 100 * (100 - BUFFER_PERCENT);
-        index = 0;
-        for (Map.Entry<PoolKind, MemoryPool> entry : pools.entrySet()) {
-            long free = isDirect(entry.getKey()) ? freeDirect : freeHeap;
-            entry.getValue().setLimit(limitOf(entry.getKey(), free + used[index++]));
+        isDirectShort = freeDirect < directLimit / 100 * (100 - BUFFER_PERCENT);
+        for (Member member : members) {
+            member.setLimit(isDirect(member.kind) ? freeDirect : freeHeap);
         }
-    }
-
-    /// @param availableBytes the memory that the other pools leave
-    private long limitOf(PoolKind kind, long availableBytes) {
-        long maxBytes = kind.max().applyTo(memoryOf(kind));
-        long shareBytes =
-                switch (kind.branch()) {
-                    case BUFFERS, DIRECT -> availableBytes / 100 * BUFFER_PERCENT;
-                    case CACHES -> availableBytes / 100 * CACHE_PERCENT;
-                    case RESERVED -> maxBytes;
-                };
-        return Math.min(maxBytes, Math.max(memoryOf(kind) / GUARANTEED_DIVISOR, shareBytes));
     }
 
     private long memoryOf(PoolKind kind) {
