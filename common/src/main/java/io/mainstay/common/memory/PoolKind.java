@@ -128,7 +128,7 @@ public enum PoolKind {
     GATEWAY_HTTP2(
             "gateway-http2",
             Branch.DIRECT,
-            4,
+            6,
             "HTTP/2 data that the gateway cannot relay yet, counted twice"),
     QUEUE_DELIVERIES(
             "queue-deliveries",

@@ -99,7 +99,10 @@ class GatewayMemoryTest {
                                                         filter)));
         routes.append(
                 "  - {id: grpc, uri: 'http://127.0.0.1:%d', predicates: ['Path=/grpc/**']}\n"
-                        .formatted(http2.startService()));
+                        .formatted(http2.startService(100)));
+        routes.append(
+                "  - {id: few, uri: 'http://127.0.0.1:%d', predicates: ['Path=/few/**']}\n"
+                        .formatted(http2.startService(4)));
         clients.add(http2);
         Path file = Files.writeString(home.resolve("routes.yml"), routes);
         node =
@@ -297,6 +300,37 @@ class GatewayMemoryTest {
         for (int i = 0; i < 4; i++) {
             assertThat(callGrpc(8 << 20)).succeedsWithin(TIMEOUT);
         }
+    }
+
+    @Test
+    void callsBeyondTheStreamLimitOfAServiceGetFurtherConnections() throws Exception {
+        URI uri = URI.create("http://" + node.address() + ":" + port + "/few/stream");
+        http2.shareConnection(uri);
+        List<CompletableFuture<String>> calls = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            calls.add(http2.post(uri, 1));
+        }
+
+        assertThat(calls)
+                .allSatisfy(call -> assertThat(call).succeedsWithin(TIMEOUT).isEqualTo("200"));
+    }
+
+    @Test
+    void stalledUploadsDoNotBlockTheirConnection() throws Exception {
+        URI base = URI.create("http://" + node.address() + ":" + port);
+        http2.shareConnection(base);
+        for (int i = 0; i < 30; i++) {
+            http2.upload(base.resolve("/plain/held"));
+        }
+        Conditions.await(
+                "waiting uploads",
+                TIMEOUT,
+                () -> FullStores.bytes(node, "pools.gateway-http2.usedBytes") > 8 << 20);
+
+        assertThat(http2.post(base.resolve("/edit/small"), 64))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo("200");
+        assertThat(http2.uploadStatuses()).isEmpty();
     }
 
     @Test

@@ -25,6 +25,8 @@ import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// HTTP/2 clients, each on a connection of its own, and a service. All their bodies are endless.
+/// HTTP/2 clients, by default each on a connection of its own, and a service with endless responses.
 final class Http2Peers implements AutoCloseable {
 
     private static final ByteBuf CHUNK =
@@ -44,8 +46,10 @@ final class Http2Peers implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Set<String> statuses = ConcurrentHashMap.newKeySet();
 
+    private @Nullable Channel shared;
+
     /// Returns the port.
-    int startService() throws InterruptedException {
+    int startService(int maxStreams) throws InterruptedException {
         ChannelHandler responder =
                 new ChannelInitializer<>() {
                     @Override
@@ -84,6 +88,38 @@ final class Http2Peers implements AutoCloseable {
                         .sync()
                         .channel();
         return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /// Makes all later requests use one connection.
+    void shareConnection(URI uri) throws InterruptedException {
+        shared = connect(uri);
+    }
+
+    /// Sends a body of this many chunks of 16 KiB, and returns the status.
+    CompletableFuture<String> post(URI uri, int chunks) throws InterruptedException {
+        CompletableFuture<String> status = new CompletableFuture<>();
+        Channel stream =
+                open(
+                        uri,
+                        new SimpleChannelInboundHandler<Http2HeadersFrame>() {
+                            @Override
+                            protected void channelRead0(
+                                    ChannelHandlerContext context, Http2HeadersFrame frame) {
+                                status.complete(frame.headers().status().toString());
+                            }
+                        });
+        stream.write(
+                new DefaultHttp2HeadersFrame(
+                        headersOf(uri)
+                                .add(
+                                        "content-type",
+                                        uri.getPath().endsWith("/stream")
+                                                ? "application/grpc"
+                                                : "text/plain")));
+        for (int i = 1; i <= chunks; i++) {
+            stream.writeAndFlush(new DefaultHttp2DataFrame(CHUNK.duplicate(), i == chunks));
+        }
+        return status;
     }
 
     Set<String> uploadStatuses() {
@@ -144,25 +180,28 @@ final class Http2Peers implements AutoCloseable {
                 .path(uri.getPath());
     }
 
+    private Channel connect(URI uri) throws InterruptedException {
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .handler(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                channel.pipeline()
+                                        .addLast(
+                                                Http2FrameCodecBuilder.forClient().build(),
+                                                new Http2MultiplexHandler(
+                                                        new ChannelInboundHandlerAdapter()));
+                            }
+                        })
+                .connect(uri.getHost(), uri.getPort())
+                .sync()
+                .channel();
+    }
+
     private Channel open(URI uri, ChannelHandler streamHandler) throws InterruptedException {
-        Channel connection =
-                new Bootstrap()
-                        .group(loop)
-                        .channel(NioSocketChannel.class)
-                        .handler(
-                                new ChannelInitializer<>() {
-                                    @Override
-                                    protected void initChannel(Channel channel) {
-                                        channel.pipeline()
-                                                .addLast(
-                                                        Http2FrameCodecBuilder.forClient().build(),
-                                                        new Http2MultiplexHandler(
-                                                                new ChannelInboundHandlerAdapter()));
-                                    }
-                                })
-                        .connect(uri.getHost(), uri.getPort())
-                        .sync()
-                        .channel();
+        Channel connection = shared == null ? connect(uri) : shared;
         return new Http2StreamChannelBootstrap(connection)
                 .handler(streamHandler)
                 .open()

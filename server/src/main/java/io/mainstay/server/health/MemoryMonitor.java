@@ -26,7 +26,7 @@ public final class MemoryMonitor {
     /// A shorter shortage is ordinary backpressure.
     private static final int SHORTAGE_CHECKS = 5;
 
-    /// The consecutive health checks at which each pool was short.
+    /// The recent health checks at which each pool was short, less those at which it was not.
     private final Map<PoolKind, Integer> shortChecks = new EnumMap<>(PoolKind.class);
 
     private final MemoryTree memory;
@@ -109,10 +109,15 @@ public final class MemoryMonitor {
                 .byKind()
                 .forEach(
                         (kind, pool) -> {
-                            if (kind.branch() == PoolKind.Branch.CACHES || !pool.takeShortage()) {
-                                shortChecks.remove(kind);
-                            } else if (shortChecks.merge(kind, 1, Integer::sum)
-                                    >= SHORTAGE_CHECKS) {
+                            boolean isShort =
+                                    kind.branch() != PoolKind.Branch.CACHES && pool.takeShortage();
+                            int count =
+                                    Math.clamp(
+                                            shortChecks.getOrDefault(kind, 0) + (isShort ? 1 : -1),
+                                            0,
+                                            SHORTAGE_CHECKS + 2);
+                            shortChecks.put(kind, count);
+                            if (count >= SHORTAGE_CHECKS) {
                                 full.add(kind.externalName());
                             }
                         });

@@ -52,7 +52,6 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
 
     private static final int MAX_STREAMS = 256;
     private static final int MAX_HEAD_BYTES = 32 << 10;
-    private static final int WINDOW_BYTES = 256 << 10;
 
     private final GatewayResources resources;
     private final EventLoopResources loop;
@@ -122,8 +121,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                                 .initialSettings(
                                         Http2Settings.defaultSettings()
                                                 .maxConcurrentStreams(MAX_STREAMS)
-                                                .maxHeaderListSize(MAX_HEAD_BYTES)
-                                                .initialWindowSize(WINDOW_BYTES))
+                                                .maxHeaderListSize(MAX_HEAD_BYTES))
                                 .build(),
                         backlog,
                         new Http2MultiplexHandler(
@@ -145,6 +143,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                                         backlog.add(stream, handler::dropBody);
                                     }
                                 }));
+        from.channel().write(Http2InputBacklog.streamWindow());
         from.fireChannelRead(first);
         from.pipeline().remove(from.handler());
     }

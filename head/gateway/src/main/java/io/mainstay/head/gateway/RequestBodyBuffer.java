@@ -28,6 +28,7 @@ final class RequestBodyBuffer {
     private int bufferedBytes;
     private boolean replayable = true;
     private boolean complete;
+    private boolean isRetryPromised;
     private @Nullable UpstreamChannel upstream;
     private int aggregationLimit;
     private @Nullable CompletableFuture<byte @Nullable []> aggregation;
@@ -42,19 +43,15 @@ final class RequestBodyBuffer {
 
     /// Reserves the memory that keeps the body replayable.
     ///
-    /// @param length negative if it is unknown
+    /// @param length negative if it is unknown; [#add] then reserves it
     /// @return false if there is no such memory now
     boolean reserveForRetry(long length) {
-        return length > MAX_BUFFERED_BYTES
-                || !replayable
-                || memory.tryGrowTo(
-                        length < 0 && !complete
-                                ? MAX_BUFFERED_BYTES
-                                : Math.max(length, bufferedBytes));
+        isRetryPromised = length <= MAX_BUFFERED_BYTES;
+        return !isRetryPromised || !replayable || memory.tryGrowTo(length);
     }
 
     /// @param chunk this buffer takes ownership
-    /// @return false if the chunk has to wait, and there is no memory for it
+    /// @return false if the chunk has to be kept, and there is no memory for it
     boolean add(ByteBuf chunk) {
         UpstreamChannel channel = upstream;
         if (channel == null) {
@@ -65,11 +62,15 @@ final class RequestBodyBuffer {
             }
             return memory.tryGrowTo(bufferedBytes);
         }
-        boolean retained =
+        boolean fits =
                 retainForRetry
                         && replayable
-                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES
-                        && memory.tryGrowTo(bufferedBytes + chunk.readableBytes());
+                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES;
+        boolean retained = fits && memory.tryGrowTo(bufferedBytes + chunk.readableBytes());
+        if (fits && !retained && isRetryPromised) {
+            chunk.release();
+            return false;
+        }
         if (retained) {
             bufferedBytes += chunk.readableBytes();
             chunks.add(chunk.retainedDuplicate());

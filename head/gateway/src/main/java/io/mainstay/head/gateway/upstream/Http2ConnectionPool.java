@@ -3,13 +3,14 @@ package io.mainstay.head.gateway.upstream;
 import io.mainstay.head.tcp.UnreadOutputGuard;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2SettingsFrame;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 
@@ -18,15 +19,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// Holds the upstream HTTP/2 connections of one event loop. Without TLS the
 /// service must support HTTP/2 with prior knowledge, as gRPC servers do.
 final class Http2ConnectionPool {
-
-    private static final int WINDOW_BYTES = 256 << 10;
-
-    /// All clients share a connection, so the data of paused streams must never use up its window.
-    private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
     /// The limit of one connection, unless the service has a lower one. RFC 9113 recommends at least this.
     private static final int MAX_STREAMS = 100;
@@ -39,20 +36,24 @@ final class Http2ConnectionPool {
         private int requests;
         private int openStreams;
 
-        PooledConnection(Http2InputBacklog backlog) {
+        /// The service's limit, once it is known.
+        private int expectedStreams;
+
+        PooledConnection(Http2InputBacklog backlog, int expectedStreams) {
+            this.expectedStreams = expectedStreams;
             this.backlog = backlog;
         }
 
         boolean hasRoom() {
             if (channel == null) {
-                return waiting.size() < MAX_STREAMS;
+                return waiting.size() < expectedStreams;
             }
             return channel.isActive()
+                    && !backlog.isStarved()
                     && channel.pipeline().get(Http2FrameCodec.class)
                             instanceof Http2FrameCodec codec
                     && !codec.connection().goAwayReceived()
-                    && openStreams
-                            < Math.min(MAX_STREAMS, codec.connection().local().maxActiveStreams());
+                    && openStreams < expectedStreams;
         }
     }
 
@@ -75,10 +76,15 @@ final class Http2ConnectionPool {
                 return;
             }
         }
-        PooledConnection next = new PooledConnection(new Http2InputBacklog(pool.http2Input()));
+        PooledConnection next =
+                new PooledConnection(
+                        new Http2InputBacklog(pool.http2Input()),
+                        open.isEmpty()
+                                ? MAX_STREAMS
+                                : Math.max(1, open.getFirst().expectedStreams));
         next.waiting.add(listener);
         open.add(next);
-        pool.open(backend, connectTimeoutMs, new PendingConnect(backend, next));
+        pool.open(backend, connectTimeoutMs, new PendingConnect(backend, next, connectTimeoutMs));
     }
 
     private void remove(BackendInstance backend, PooledConnection connection) {
@@ -127,12 +133,17 @@ final class Http2ConnectionPool {
                         });
     }
 
-    private final class PendingConnect implements UpstreamConnectionPool.ConnectHandler {
+    /// A connection is ready once the service has sent its settings, which limit the streams.
+    private final class PendingConnect extends ChannelInboundHandlerAdapter
+            implements UpstreamConnectionPool.ConnectHandler {
+
+        private final int timeoutMs;
 
         private final BackendInstance backend;
         private final PooledConnection connection;
 
-        PendingConnect(BackendInstance backend, PooledConnection connection) {
+        PendingConnect(BackendInstance backend, PooledConnection connection, int timeoutMs) {
+            this.timeoutMs = timeoutMs;
             this.backend = backend;
             this.connection = connection;
         }
@@ -152,10 +163,10 @@ final class Http2ConnectionPool {
                                     Http2FrameCodecBuilder.forClient()
                                             .initialSettings(
                                                     Http2Settings.defaultSettings()
-                                                            .pushEnabled(false)
-                                                            .initialWindowSize(WINDOW_BYTES))
+                                                            .pushEnabled(false))
                                             .build(),
                                     connection.backlog,
+                                    PendingConnect.this,
                                     // Services never open streams.
                                     new Http2MultiplexHandler(
                                             new ChannelInboundHandlerAdapter() {
@@ -170,11 +181,53 @@ final class Http2ConnectionPool {
 
         @Override
         public void onConnected(Channel channel) {
+            channel.writeAndFlush(Http2InputBacklog.streamWindow());
+            channel.closeFuture()
+                    .addListener(
+                            _ ->
+                                    onFailure(
+                                            new UpstreamFailure(
+                                                    UpstreamFailure.Cause.REFUSED,
+                                                    "did not start an HTTP/2 connection")));
+            channel.eventLoop()
+                    .schedule(
+                            () -> {
+                                if (connection.channel == null) {
+                                    channel.close();
+                                }
+                            },
+                            timeoutMs,
+                            TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof Http2SettingsFrame frame) {
+                Long limit = frame.settings().maxConcurrentStreams();
+                if (limit != null || connection.channel == null) {
+                    connection.expectedStreams =
+                            limit == null ? MAX_STREAMS : (int) Math.min(MAX_STREAMS, limit);
+                }
+                if (connection.channel == null) {
+                    onReady(context.channel());
+                }
+            }
+            context.fireChannelRead(message);
+        }
+
+        private void onReady(Channel channel) {
+            if (connection.expectedStreams == 0) {
+                channel.close();
+                return;
+            }
             connection.channel = channel;
-            channel.writeAndFlush(new DefaultHttp2WindowUpdateFrame(CONNECTION_WINDOW_BYTES));
-            channel.closeFuture().addListener(_ -> remove(backend, connection));
             while (!connection.waiting.isEmpty()) {
-                openStream(backend, connection, connection.waiting.poll());
+                UpstreamListener listener = connection.waiting.poll();
+                if (connection.hasRoom()) {
+                    openStream(backend, connection, listener);
+                } else {
+                    acquire(backend, timeoutMs, listener);
+                }
             }
         }
 
