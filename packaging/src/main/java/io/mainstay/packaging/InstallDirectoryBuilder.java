@@ -33,6 +33,8 @@ final class InstallDirectoryBuilder {
         for (String jar : classPath(server)) {
             copy(dependencies.resolve(jar), lib);
         }
+        NativeLibraries.extract(
+                children(lib), System.getProperty("os.arch"), lib.resolve("native"));
         Path bin = Files.createDirectories(to.resolve("bin"));
         for (Path file : children(sources.resolve("bin"))) {
             copy(file, bin);

@@ -63,11 +63,24 @@ public final class BatchValidator {
         try {
             return new BatchValidator(policy, nowMs).validate(batch);
         } catch (IOException | RuntimeException e) {
+            // Kafka's classes wrap the errors of their codecs.
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof Error error && isNodeFault(error)) {
+                    throw error;
+                }
+            }
             return invalid(
                     Reason.INVALID,
                     "Cannot parse the records of the batch: "
                             + (e.getMessage() == null ? e : e.getMessage()));
         }
+    }
+
+    /// Whether a codec's error, such as a native library that cannot be loaded, says nothing about its input.
+    public static boolean isNodeFault(Error error) {
+        return error instanceof LinkageError
+                || error instanceof VirtualMachineError
+                || String.valueOf(error.getMessage()).contains("FAILED_TO_LOAD_NATIVE_LIBRARY");
     }
 
     private static Invalid invalid(Reason reason, String message) {

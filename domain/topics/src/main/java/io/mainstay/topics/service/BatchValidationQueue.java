@@ -145,7 +145,10 @@ final class BatchValidationQueue {
             // Codecs throw errors if their native library cannot be loaded. The worker must
             // continue.
             LOG.error("A compression codec failed", e);
-            return new Invalid(new Rejected(Reason.INVALID, "A compression codec failed: " + e));
+            return new Invalid(
+                    new Rejected(
+                            BatchValidator.isNodeFault(e) ? Reason.BUSY : Reason.INVALID,
+                            "A compression codec failed: " + e));
         }
     }
 }
