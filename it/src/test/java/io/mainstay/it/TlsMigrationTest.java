@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.redis.RawRedisSocket;
 import io.mainstay.it.transactions.SeataWireClient;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestCertificate;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -24,6 +25,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -44,6 +46,7 @@ class TlsMigrationTest {
 
     @TempDir Path directory;
 
+    private TestCertificate original;
     private SSLContext trust;
     private Map<String, String> addresses;
 
@@ -60,10 +63,8 @@ class TlsMigrationTest {
                 certificate.key(),
                 "-----BEGIN %s PRIVATE KEY-----\n%s\n-----END %1$s PRIVATE KEY-----\n"
                         .formatted(algorithm, Base64.getMimeEncoder().encodeToString(traditional)));
-        TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
-        managers.init(KeyStore.getInstance(certificate.trustStore().toFile(), password));
-        trust = SSLContext.getInstance("TLS");
-        trust.init(null, managers.getTrustManagers(), null);
+        original = certificate;
+        trust = trusting(certificate);
         Path routes =
                 Files.writeString(
                         directory.resolve("routes.yaml"),
@@ -83,6 +84,43 @@ class TlsMigrationTest {
                 EmbeddedNode.start(directory.resolve("node"), all.toArray(String[]::new));
         addresses = node.addresses();
         return node;
+    }
+
+    private static SSLContext trusting(TestCertificate certificate) throws Exception {
+        TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
+        managers.init(
+                KeyStore.getInstance(
+                        certificate.trustStore().toFile(), TestCertificate.PASSWORD.toCharArray()));
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, managers.getTrustManagers(), null);
+        return context;
+    }
+
+    private void assertRenewalNeedsNoRestart() throws Exception {
+        TestCertificate renewed = TestCertificate.create(directory.resolve("renewed"), "EC");
+        Path live = directory.resolve("tls");
+        Files.write(
+                live.resolve(renewed.certificate().getFileName()),
+                Files.readAllBytes(renewed.certificate()));
+        // A new context cannot resume a session.
+        trust = trusting(original);
+        for (String listener : addresses.keySet()) {
+            assertSpeaksTls(listener);
+        }
+
+        Files.write(live.resolve(renewed.key().getFileName()), Files.readAllBytes(renewed.key()));
+        trust = trusting(renewed);
+        // The gateway polls its files.
+        Conditions.await(
+                "the gateway's new certificate",
+                Duration.ofMinutes(1),
+                () -> {
+                    tls("gateway-tls").close();
+                    return true;
+                });
+        for (String listener : addresses.keySet()) {
+            assertSpeaksTls(listener);
+        }
     }
 
     private int port(String listener) {
@@ -214,6 +252,8 @@ class TlsMigrationTest {
             assertThat(beginTransaction(tls("seata"))).isNotEmpty();
             assertThatThrownBy(() -> beginTransaction(plaintext("seata")))
                     .isInstanceOf(IOException.class);
+
+            assertRenewalNeedsNoRestart();
         }
     }
 }

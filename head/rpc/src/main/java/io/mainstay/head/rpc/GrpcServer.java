@@ -12,6 +12,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.RenewingKeyManager;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsSettings;
@@ -175,9 +176,12 @@ public final class GrpcServer implements Head {
         try {
             SslContext ssl = null;
             if (tls != null) {
-                ssl = sslContext(TlsKeyMaterial.read("certificate", "key", tls), clientCa);
+                ssl =
+                        sslContext(
+                                SslContextBuilder.forServer(new RenewingKeyManager(tls)), clientCa);
             } else if (mode == TlsMode.SELF_SIGNED) {
-                ssl = sslContext(SelfSignedKeys.create(), null);
+                TlsKeyMaterial keys = SelfSignedKeys.create();
+                ssl = sslContext(SslContextBuilder.forServer(keys.key(), keys.chain()), null);
             }
             Server server =
                     build(new InetSocketAddress(host, port), ssl, mode != TlsMode.EXCLUSIVE)
@@ -226,9 +230,8 @@ public final class GrpcServer implements Head {
         return builder.build();
     }
 
-    private static SslContext sslContext(TlsKeyMaterial keys, @Nullable Path clientCa)
+    private static SslContext sslContext(SslContextBuilder builder, @Nullable Path clientCa)
             throws SSLException {
-        SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
         if (clientCa != null) {
             builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
         }

@@ -2,7 +2,7 @@ package io.mainstay.head.tcp;
 
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.RenewingKeyManager;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
@@ -196,9 +196,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             return null;
         }
         try {
-            TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", tls.keys());
+
             SslContextBuilder builder =
-                    SslContextBuilder.forServer(keys.key(), keys.chain())
+                    SslContextBuilder.forServer(new RenewingKeyManager(tls.keys()))
                             .sslProvider(SslProvider.JDK);
             if (tls.clientCa() != null) {
                 builder.trustManager(tls.clientCa().toFile())

@@ -6,8 +6,8 @@ import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.base.PendingTlsHandshake;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.RenewingKeyManager;
 import io.mainstay.head.base.TlsKeyFiles;
-import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
@@ -201,10 +201,10 @@ public final class WebServer implements AutoCloseable {
             return null;
         }
         try {
-            TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
+
             var defaults = (SSLServerSocketFactory) SSLServerSocketFactory.getDefault();
             SslContextBuilder builder =
-                    SslContextBuilder.forServer(keys.key(), keys.chain())
+                    SslContextBuilder.forServer(new RenewingKeyManager(files))
                             .sslProvider(SslProvider.JDK)
                             .ciphers(List.of(defaults.getDefaultCipherSuites()));
             Path clientCa = config.clientCa();
