@@ -22,6 +22,15 @@ public interface ObjectStore {
     /// Returns the keys that start with `prefix`, sorted.
     List<String> list(String prefix) throws IOException;
 
+    /// The store would reject the same request again.
+    final class RejectedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public RejectedException(String message) {
+            super(message);
+        }
+    }
+
     /// The store responded, but does not have the requested bytes.
     final class MissingObjectException extends IOException {
         private static final long serialVersionUID = 1;

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 ///     nodes, and omit this field
 /// @param warning names the data that the backup lacks; empty if there is none
 /// @param converted the data group that a restore makes of each `single` group of another node
+/// @param tiered whether it may refer to objects of tiered storage. Earlier releases omit this field
 public record BackupHeader(
         String createdAt,
         String node,
@@ -28,7 +29,8 @@ public record BackupHeader(
         long bytes,
         boolean singleVoter,
         String warning,
-        Map<Integer, Integer> converted) {
+        Map<Integer, Integer> converted,
+        boolean tiered) {
 
     private static final String CONVERTED = "converted.";
 
@@ -43,6 +45,9 @@ public record BackupHeader(
         fields.put("alone", singleVoter);
         if (!warning.isEmpty()) {
             fields.put("warning", warning);
+        }
+        if (tiered) {
+            fields.put("tiered", true);
         }
         converted.forEach((from, to) -> fields.put(CONVERTED + from, to));
         StringBuilder text = new StringBuilder();
@@ -75,7 +80,8 @@ public record BackupHeader(
                     Long.parseLong(requireField(fields, "bytes")),
                     !"false".equals(fields.get("alone")),
                     fields.getOrDefault("warning", ""),
-                    readConverted(fields));
+                    readConverted(fields),
+                    "true".equals(fields.get("tiered")));
         } catch (NumberFormatException e) {
             throw new IOException("Invalid backup header: " + e.getMessage(), e);
         }

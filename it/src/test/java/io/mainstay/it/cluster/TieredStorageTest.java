@@ -104,6 +104,17 @@ class TieredStorageTest {
                 .toArray(String[]::new);
     }
 
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>();
+        for (String setting : settings()) {
+            String[] pair = setting.split("=", 2);
+            environment.put(
+                    "MAINSTAY_" + pair[0].toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"),
+                    pair[1]);
+        }
+        return environment;
+    }
+
     private S3ObjectStore client(String... overrides) {
         Map<String, String> values = new HashMap<>();
         Stream.of(settings(overrides))
@@ -234,16 +245,7 @@ class TieredStorageTest {
                     "retirement", TIMEOUT, () -> metric(List.of(node), "tier_remote_bytes") == 0);
         }
         List<String> original = keys("/segments/");
-        Map<String, String> environment = new HashMap<>();
-        Stream.of(settings())
-                .map(pair -> pair.split("=", 2))
-                .forEach(
-                        pair ->
-                                environment.put(
-                                        "MAINSTAY_"
-                                                + pair[0].toUpperCase(Locale.ROOT)
-                                                        .replaceAll("[.-]", "_"),
-                                        pair[1]));
+        Map<String, String> environment = environment();
         CliRunner cli = new CliRunner(directory);
         assertThat(cli.run(environment, "config", "show").toString())
                 .contains("object-store.secret-key")
@@ -273,6 +275,52 @@ class TieredStorageTest {
             TieredData.readTopic(node);
             TieredData.consume(node, "cold-queue");
             TieredData.consume(node, "cold-stream");
+        }
+    }
+
+    @Test
+    void aManualBackupHoldsItsObjectsAndTheCheckFindsALostOne() throws Exception {
+        CliRunner cli = new CliRunner(directory);
+        String file = directory.resolve("manual.backup").toString();
+        try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("node"), settings())) {
+            TieredData.write(node);
+            awaitEvicted(List.of(node));
+            assertThat(cli.run(Map.of(), "backup", file, "--server", node.httpUrl()).exitCode())
+                    .isZero();
+        }
+        assertThat(keys("/holds/backup-")).hasSize(1);
+
+        CliRunner.Result complete = cli.run(environment(), "restore", "--check", file);
+        assertThat(complete.exitCode()).as(complete.toString()).isZero();
+        CliRunner.Result unverified = cli.run(Map.of(), "restore", "--check", file);
+        assertThat(unverified.exitCode()).isOne();
+        assertThat(unverified.toString()).contains("object-store.endpoint is not set");
+
+        String lost = keys("/segments/").getFirst();
+        bucket.delete(lost);
+        CliRunner.Result incomplete = cli.run(environment(), "restore", "--check", file);
+        assertThat(incomplete.exitCode()).isOne();
+        assertThat(incomplete.toString()).contains("1 of the backup's", lost);
+    }
+
+    @Test
+    void nothingIsEvictedWhileANodeHasAnotherBucket() throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 2, settings())) {
+            cluster.join("object-store.prefix=other/" + directory.getFileName());
+            cluster.awaitBalanced();
+            TieredData.write(cluster.node(1));
+
+            Conditions.await(
+                    "uploads and the finding",
+                    TIMEOUT,
+                    () ->
+                            metric(cluster.running(), "tier_remote_bytes")
+                                            >= 3 * TieredData.BYTES_EACH
+                                    && metric(
+                                                    cluster.running(),
+                                                    "problem{code=\"object-store-differs\"")
+                                            > 0);
+            assertThat(metric(cluster.running(), "tier_evicted_bytes")).isZero();
         }
     }
 

@@ -25,7 +25,7 @@ public record DeletionHolds(ObjectStore store, String cluster) {
         releaseExcept(holder, name);
     }
 
-    void release(String holder) throws IOException {
+    public void release(String holder) throws IOException {
         releaseExcept(holder, "");
     }
 

@@ -239,7 +239,7 @@ final class TierLeader implements AutoCloseable {
 
     private List<RemoteSegment> dueForEviction(OwnerId owner) {
         TierPolicy policy = node.policyOf(owner);
-        if (policy == null) {
+        if (policy == null || node.isEvictionPaused()) {
             return List.of();
         }
         OwnerSegments segments = catalog.segmentsOf(owner);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -52,6 +53,8 @@ public final class TieredStorage implements AutoCloseable {
                             _ -> new TierMachine())
                     .build();
     private final Executor reads;
+
+    private volatile BooleanSupplier isEvictionPaused = () -> false;
 
     /// Empty until uploads start.
     private volatile String clusterId = "";
@@ -142,11 +145,35 @@ public final class TieredStorage implements AutoCloseable {
         return Duration.ofMillis(Math.min(MAX_TICK_MS, config.segmentMs()));
     }
 
+    /// Keeps data local while the condition holds.
+    public void pauseEvictionWhile(BooleanSupplier condition) {
+        isEvictionPaused = condition;
+    }
+
+    boolean isEvictionPaused() {
+        return isEvictionPaused.getAsBoolean();
+    }
+
+    /// Whether a replica on this node has uploaded segments.
+    public boolean hasSegments() {
+        return catalogs.locals().stream()
+                .anyMatch(replica -> !replica.machine().owners().isEmpty());
+    }
+
+    /// Returns the segments of this node's replicas that are only in the object store.
+    public List<RemoteSegment> evictedSegments() {
+        return catalogs.locals().stream()
+                .flatMap(replica -> replica.machine().owners().values().stream())
+                .flatMap(
+                        segments ->
+                                segments.all().stream()
+                                        .filter(segment -> segment.end() <= segments.localFrom()))
+                .toList();
+    }
+
     /// Returns the present problem as a message fragment; empty if there is none.
     public String problem() {
-        return store == null
-                        && catalogs.locals().stream()
-                                .anyMatch(replica -> !replica.machine().owners().isEmpty())
+        return store == null && hasSegments()
                 ? "this node has replicas with data in an object store, but object-store.endpoint is not set"
                 : stats.recentFailure();
     }

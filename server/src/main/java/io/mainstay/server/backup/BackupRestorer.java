@@ -97,6 +97,11 @@ public final class BackupRestorer {
         return header;
     }
 
+    /// Reads only the start of a backup.
+    public static BackupHeader readHeader(InputStream backup, String name) throws IOException {
+        return readHeader(new BackupFrameReader(backup, name), name);
+    }
+
     private static BackupHeader readHeader(BackupFrameReader frames, String name)
             throws IOException {
         BackupFrame first = frames.next();
@@ -205,9 +210,12 @@ public final class BackupRestorer {
                 opened.close();
             }
         }
-        ClockKeeper.write(
-                disk,
-                new RetentionClock.State(Instant.parse(header.createdAt()).toEpochMilli(), 0, 0));
+        if (!header.createdAt().isEmpty()) {
+            ClockKeeper.write(
+                    disk,
+                    new RetentionClock.State(
+                            Instant.parse(header.createdAt()).toEpochMilli(), 0, 0));
+        }
         for (String directory : directories) {
             disk.syncDirectory(directory);
         }

@@ -41,7 +41,8 @@ public final class BackupScheduler implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
     private static final Duration HOLD_RENEWAL = Duration.ofHours(1);
     private static final Duration HOLD_DURATION = Duration.ofDays(30);
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+    private static final Duration MAX_DELAY = Duration.ofHours(6);
+    static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 
@@ -67,7 +68,7 @@ public final class BackupScheduler implements AutoCloseable {
                                     .map(
                                             directory ->
                                                     new DirectoryBackups(
-                                                            directory.toAbsolutePath()));
+                                                            directory.toAbsolutePath(), cluster));
             DeletionHolds holds = store == null ? null : new DeletionHolds(store, cluster);
             return target.map(
                     place ->
@@ -92,6 +93,8 @@ public final class BackupScheduler implements AutoCloseable {
     private final Clock clock;
     private final String prefix;
     private volatile String failure = "";
+    private volatile @Nullable Instant newest;
+    private final long startNanos;
     private Instant nextAttempt = Instant.MIN;
     private Instant nextHoldRenewal = Instant.MIN;
     private Threads.Handle task = () -> {};
@@ -101,6 +104,7 @@ public final class BackupScheduler implements AutoCloseable {
         this.plan = plan;
         this.source = source;
         this.clock = clock;
+        this.startNanos = clock.nanoTime();
         this.prefix = "mainstay-" + node.replaceAll("[^\\p{L}\\p{N}._-]", "_") + "-";
     }
 
@@ -108,7 +112,7 @@ public final class BackupScheduler implements AutoCloseable {
     public static BackupScheduler start(
             Plan plan, String node, NodeBackupWriter writer, Clock clock, Threads threads) {
         BackupScheduler schedule =
-                new BackupScheduler(plan, node, to -> writer.write(to, false), clock);
+                new BackupScheduler(plan, node, to -> writer.write(to, false, false), clock);
         schedule.task = threads.every("mainstay-backups", CHECK_INTERVAL, schedule::runIfDue);
         return schedule;
     }
@@ -117,6 +121,24 @@ public final class BackupScheduler implements AutoCloseable {
     /// succeeded.
     public String failure() {
         return failure;
+    }
+
+    /// Describes the newest backup if a later one is long overdue, whether it fails or hangs. Any thread.
+    public List<String> overdue() {
+        Instant last = newest;
+        boolean isOverdue =
+                clock.nanoTime() - startNanos > MAX_DELAY.toNanos()
+                        && (last == null
+                                || last.isBefore(
+                                        lastDue(
+                                                Instant.ofEpochMilli(clock.wallMs())
+                                                        .minus(MAX_DELAY))));
+        return isOverdue
+                ? List.of(
+                        last == null
+                                ? "none is known"
+                                : "the newest is from " + last.truncatedTo(ChronoUnit.SECONDS))
+                : List.of();
     }
 
     void runIfDue() {
@@ -128,10 +150,12 @@ public final class BackupScheduler implements AutoCloseable {
         try {
 
             List<String> backups = listUntil(now);
+            newest = backups.isEmpty() ? null : createdAt(backups.getLast());
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
                 String name =
                         prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup";
                 long bytes = plan.target().create(prefix, name, source);
+                newest = now;
                 LOG.info("Created backup {}/{} ({} bytes)", plan.target(), name, bytes);
                 if (clock.retentionMs() > now.toEpochMilli() - RetentionClock.MIN_GAP_MS) {
                     removeOld(now);

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -20,7 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Keeps backups as files in a directory, which is created if it is missing.
-record DirectoryBackups(Path directory) implements BackupTarget {
+///
+/// Another cluster, such as a restored copy, may use the same directory and names. Its files are left alone.
+record DirectoryBackups(Path directory, String cluster) implements BackupTarget {
 
     private static final String PARTIAL_SUFFIX = ".part";
     private static final int BUFFER_BYTES = 1 << 20;
@@ -29,7 +32,18 @@ record DirectoryBackups(Path directory) implements BackupTarget {
     public List<String> names() throws IOException {
         Directories.create(directory);
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+            return files.filter(this::isOwn).map(file -> file.getFileName().toString()).toList();
+        }
+    }
+
+    private boolean isOwn(Path file) {
+        if (!file.toString().endsWith(".backup") || !Files.isRegularFile(file)) {
+            return false;
+        }
+        try (InputStream start = Files.newInputStream(file)) {
+            return BackupRestorer.readHeader(start, file.toString()).cluster().equals(cluster);
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 
@@ -40,7 +54,7 @@ record DirectoryBackups(Path directory) implements BackupTarget {
         Path partial =
                 Files.createTempFile(
                         directory,
-                        prefix,
+                        prefix + cluster + ".",
                         PARTIAL_SUFFIX,
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rw-------")));
@@ -58,6 +72,9 @@ record DirectoryBackups(Path directory) implements BackupTarget {
                 BackupRestorer.verify(written, partial.toString());
             }
             Path target = directory.resolve(name);
+            if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException("another cluster has just written " + target);
+            }
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
             // The rename must be durable before older backups are deleted.
             Directories.syncParent(target);
@@ -71,7 +88,12 @@ record DirectoryBackups(Path directory) implements BackupTarget {
     private void removePartialFiles(String prefix) throws IOException {
         // Another node's name can start with this one's, so match the whole file name.
         Pattern name =
-                Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
+                Pattern.compile(
+                        Pattern.quote(prefix)
+                                + "("
+                                + Pattern.quote(cluster + ".")
+                                + ")?[0-9]+"
+                                + Pattern.quote(PARTIAL_SUFFIX));
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 if (name.matcher(file.getFileName().toString()).matches()) {

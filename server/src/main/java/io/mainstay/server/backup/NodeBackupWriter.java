@@ -19,8 +19,11 @@ import io.mainstay.kernel.placement.KeyspaceGroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ConsistentCut;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Platform;
 import io.mainstay.server.health.GroupContents;
+import io.mainstay.server.objectstore.NodeTiering;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -68,6 +72,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     private final DataGroupsMachine dataGroups;
     private final KeyspaceGroupProvisioner keyspace;
     private final GroupContents contents;
+    private final NodeServices services;
     private final ConsistentCut cut;
     private final BackupSourceServer server;
     private final AtomicBoolean isWriting = new AtomicBoolean();
@@ -97,6 +102,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         this.groupDirectory = services.get(GroupDirectory.class);
         this.dataGroups = services.get(DataGroupsMachine.class);
         this.keyspace = services.get(KeyspaceGroupProvisioner.class);
+        this.services = services;
         this.contents = GroupContents.of(services);
         this.cut = new ConsistentCut(runtime, rpc, services.get(CommitGate.class), platform);
         this.server = new BackupSourceServer(rpc, platform, ids -> pinLocally(ids, null));
@@ -112,7 +118,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                         () -> {
                             IOException failure = null;
                             try {
-                                write(to, allowsPartial);
+                                write(to, allowsPartial, true);
                             } catch (IOException e) {
                                 failure = e;
                             } catch (RuntimeException | Error e) {
@@ -124,7 +130,9 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     }
 
     /// Writes one backup and returns when it is complete.
-    void write(OutputStream to, boolean allowsPartial) throws IOException {
+    ///
+    /// @param needsHold false if the caller protects the objects of tiered storage
+    void write(OutputStream to, boolean allowsPartial, boolean needsHold) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
         if (!groupDirectory.isShared() && groups.hosted(GroupKind.DATA).isEmpty()) {
             throw new IOException(
@@ -138,7 +146,30 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                     prepareWithRetries(
                             new BackupGroupSelector(contents, platform.clock(), allowsPartial));
             BackupFrameWriter frames = new BackupFrameWriter(to);
-            BackupHeader header = header(plan);
+            // The replicas of other nodes may have segments too.
+            Optional<ObjectStore> tier =
+                    services.find(ObjectStore.class)
+                            .filter(
+                                    _ ->
+                                            sources.size() > 1
+                                                    || services.get(TieredStorage.class)
+                                                            .hasSegments());
+            Optional<BackupHold> hold =
+                    tier.filter(_ -> needsHold)
+                            .map(
+                                    store ->
+                                            new BackupHold(
+                                                    store,
+                                                    groups.clusterId(),
+                                                    platform.random().nextLong()));
+            String holdWarning =
+                    hold.map(
+                                    each ->
+                                            each.place(
+                                                    platform.clock().wallMs(),
+                                                    services.get(NodeTiering.class).holdTime()))
+                            .orElse("");
+            BackupHeader header = header(plan, tier.isPresent(), holdWarning);
             if (!header.warning().isEmpty()) {
                 LOG.warn("{}", header.warning());
             }
@@ -150,6 +181,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                 }
                 frames.write(BackupFrame.Type.END);
             } catch (IOException e) {
+                hold.ifPresent(BackupHold::release);
                 frames.abort(e);
                 throw e;
             }
@@ -304,7 +336,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         }
     }
 
-    private BackupHeader header(Plan plan) {
+    private BackupHeader header(Plan plan, boolean isTiered, String holdWarning) {
         return new BackupHeader(
                 Instant.ofEpochMilli(platform.clock().wallMs())
                         .truncatedTo(ChronoUnit.SECONDS)
@@ -315,8 +347,9 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                 sources.stream().mapToInt(each -> each.size().segmentBytes()).max().orElseThrow(),
                 sources.stream().mapToLong(each -> each.size().bytes()).sum(),
                 plan.isAlone,
-                plan.warning,
-                plan.conversion.newIds());
+                (plan.warning + " " + holdWarning).strip(),
+                plan.conversion.newIds(),
+                isTiered);
     }
 
     @Override

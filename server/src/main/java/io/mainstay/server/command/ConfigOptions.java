@@ -67,6 +67,12 @@ final class ConfigOptions {
         }
     }
 
+    /// Like [#load], with another data directory.
+    NodeConfig loadFor(Path directory) {
+        data = directory.toString();
+        return load();
+    }
+
     ResolvedConfig resolve() {
         try {
             return ConfigLoader.resolve(chosenFile(), flags(), System.getenv());

@@ -5,12 +5,17 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.kernel.tier.RemoteSegment;
+import io.mainstay.platform.ObjectStore;
+import io.mainstay.platform.real.SystemClock;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.backup.ObjectStoreBackups;
+import io.mainstay.server.backup.TieredObjectsCheck;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.RestoreVerifier;
 import io.mainstay.server.objectstore.ObjectStoreSettings;
+import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.objectstore.S3ObjectStore;
 
 import org.jspecify.annotations.Nullable;
@@ -29,8 +34,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 
 /// `mainstay restore`
 @Command(
@@ -54,7 +62,10 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "Backup file created by 'mainstay backup'.")
     private Path file = Path.of("");
 
-    @Option(names = "--check", description = "Only verifies that the backup is complete.")
+    @Option(
+            names = "--check",
+            description =
+                    "Only verifies that the backup is complete, with its objects of tiered storage.")
     private boolean check;
 
     @Option(
@@ -84,12 +95,15 @@ public final class RestoreCommand implements Callable<Integer> {
         LoggingSetup.configure(false, "error");
         String name = file.toString();
         try (S3ObjectStore store = fromObjectStore ? openObjectStore() : null;
-                InputStream backup =
-                        store == null
-                                ? new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)
-                                : ObjectStoreBackups.open(store, name)) {
+                InputStream backup = open(store)) {
             if (check) {
                 BackupHeader header = BackupRestorer.verify(backup, name);
+                // Release 0.3.0 did not mark such backups.
+                if (header.tiered()
+                        || (header.version().startsWith("0.3.")
+                                && ObjectStoreSettings.isConfigured(options.resolve()))) {
+                    checkTieredObjects(store);
+                }
                 print(fields(header), "%s is complete: %s".formatted(name, describe(header)));
             } else {
                 NodeConfig config = options.load();
@@ -101,6 +115,34 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new CliException(ExitCode.NOT_FOUND, "File not found: " + name, missing);
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private InputStream open(@Nullable S3ObjectStore store) throws IOException {
+        return store == null
+                ? new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)
+                : ObjectStoreBackups.open(retrying(store), file.toString());
+    }
+
+    private static ObjectStore retrying(ObjectStore store) {
+        return new RetryingObjectStore(
+                store, new SystemClock(), new SplittableRandom(), TimeUnit.MILLISECONDS::sleep);
+    }
+
+    /// Only a trial start reveals the objects, because the catalogs are in snapshots and logs.
+    private void checkTieredObjects(@Nullable S3ObjectStore source) throws IOException {
+        try (TemporaryDirectory trial = TemporaryDirectory.create("mainstay-check");
+                InputStream backup = open(source)) {
+            NodeConfig config = options.loadFor(trial.path());
+            BackupRestorer.restoreInto(trial.path(), backup, file.toString());
+            requirePresent(config, RestoreVerifier.verify(config).evictedSegments());
+        }
+    }
+
+    private static void requirePresent(NodeConfig config, List<RemoteSegment> segments)
+            throws IOException {
+        try (S3ObjectStore store = ObjectStoreSettings.open(config.values()).orElse(null)) {
+            TieredObjectsCheck.requirePresent(store == null ? null : retrying(store), segments);
         }
     }
 
@@ -123,6 +165,11 @@ public final class RestoreCommand implements Callable<Integer> {
                     e);
         }
         Map<String, Object> fields = fields(header);
+        try {
+            requirePresent(config, contents.evictedSegments());
+        } catch (IOException e) {
+            fields.put("warning", (header.warning() + " " + e.getMessage()).strip());
+        }
         fields.put("data", config.dataDir().toString());
         fields.put("newCluster", contents.cluster());
         fields.put("queues", contents.queues());

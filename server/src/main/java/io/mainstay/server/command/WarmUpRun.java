@@ -15,11 +15,9 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /// Loads the classes of the common commands and of a node while the JVM records its AOT cache.
 final class WarmUpRun {
@@ -34,7 +32,7 @@ final class WarmUpRun {
                 runCommands(
                         root.commandLine(), Objects.requireNonNull(node.addresses().get("http")));
             } finally {
-                deleteRecursively(directory);
+                new TemporaryDirectory(directory).close();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -66,14 +64,6 @@ final class WarmUpRun {
             return ConfigLoader.load(null, flags, Map.of());
         } catch (ConfigException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static void deleteRecursively(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

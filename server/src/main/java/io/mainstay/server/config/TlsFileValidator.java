@@ -1,6 +1,7 @@
 package io.mainstay.server.config;
 
 import io.mainstay.common.setting.Setting;
+import io.mainstay.head.base.RenewingKeyManager;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
@@ -8,6 +9,7 @@ import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Checks that the TLS files are usable and match each other. Otherwise a client would be the first
 /// to notice.
@@ -63,6 +65,16 @@ public final class TlsFileValidator {
                             .getFirst()
                             .getNotAfter()
                             .toInstant());
+        } catch (InvalidFileException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    /// Like [#certificateExpiry], for the certificate that is presented at the time of each call.
+    public static Optional<Supplier<Instant>> followExpiry(TlsKeyFiles tls) {
+        try {
+            RenewingKeyManager keys = new RenewingKeyManager(tls);
+            return Optional.of(() -> keys.certificate().getNotAfter().toInstant());
         } catch (InvalidFileException unusable) {
             return Optional.empty();
         }

@@ -53,7 +53,7 @@ public record NodeHealth(
         Supplier<String> tierProblem,
         BooleanSupplier ready,
         Supplier<List<String>> notes,
-        @Nullable Instant certificateExpiry,
+        @Nullable Supplier<Instant> certificateExpiry,
         Clock clock) {
 
     /// The codes of the problems that can persist and have their own alert. See [ProblemJson#code].
@@ -86,6 +86,7 @@ public record NodeHealth(
     /// The codes of the problems that a client's application causes, and that no node can resolve.
     private static final Set<String> APPLICATION_CODES =
             Set.of(
+                    "buffers-full",
                     "circuit-breaker-open",
                     "consumer-lag-growing",
                     "nacos-bridge",
@@ -359,7 +360,7 @@ public record NodeHealth(
         if (certificateExpiry == null) {
             return;
         }
-        long remainingMs = certificateExpiry.toEpochMilli() - clock.wallMs();
+        long remainingMs = certificateExpiry.get().toEpochMilli() - clock.wallMs();
         if (remainingMs < CERTIFICATE_WARNING.toMillis()) {
             problems.add(
                     new ProblemJson(
@@ -368,7 +369,7 @@ public record NodeHealth(
                                     ? "The node's certificate has expired, so clients reject it"
                                     : "The node's certificate expires in %d days"
                                             .formatted(Duration.ofMillis(remainingMs).toDays()),
-                            "Install a new certificate at the path in 'tls.certificate', and restart the node."));
+                            "Install a new certificate at the path in 'tls.certificate', and its key at 'tls.key'."));
         }
     }
 

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The node's Prometheus metrics.
 public final class NodeMetrics implements MetricRegistry, AutoCloseable {
@@ -202,9 +203,10 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .baseUnit("bytes")
                 .description("Usable space on the data directory's disk")
                 .register(meters);
-        Instant expiry = health.certificateExpiry();
-        double expirySeconds = expiry == null ? Double.NaN : expiry.getEpochSecond();
-        Gauge.builder("mainstay.certificate.end", () -> expirySeconds)
+        Supplier<Instant> expiry = health.certificateExpiry();
+        Gauge.builder(
+                        "mainstay.certificate.end",
+                        () -> expiry == null ? Double.NaN : expiry.get().getEpochSecond())
                 .baseUnit("seconds")
                 .description("Expiry of the TLS certificate as Unix time; NaN without TLS")
                 .register(meters);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Provides the node's status to the heads (protocol listeners).
 ///
@@ -79,7 +80,8 @@ public record NodeStatusProvider(
 
     @Override
     public @Nullable Instant certificateExpiry() {
-        return health.certificateExpiry();
+        Supplier<Instant> expiry = health.certificateExpiry();
+        return expiry == null ? null : expiry.get();
     }
 
     @Override

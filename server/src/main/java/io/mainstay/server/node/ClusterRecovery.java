@@ -93,7 +93,8 @@ public final class ClusterRecovery {
                         .max()
                         .orElseThrow();
         BackupHeader header =
-                new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false, "", Map.of());
+                new BackupHeader(
+                        "", "", "", "", segmentBytes, segmentBytes, false, "", Map.of(), false);
         BackupRestorer.restoreInto(
                 config.dataDir(),
                 header,

@@ -3,6 +3,8 @@ package io.mainstay.server.node;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.tier.RemoteSegment;
+import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
@@ -40,7 +42,8 @@ public final class RestoreVerifier {
             int topics,
             long openTransactions,
             int jobs,
-            Map<Integer, List<String>> namesByGroup) {}
+            Map<Integer, List<String>> namesByGroup,
+            List<RemoteSegment> evictedSegments) {}
 
     private static final int MAX_POLLS = 70;
     private static final long POLL_INTERVAL_MS = 100;
@@ -99,7 +102,8 @@ public final class RestoreVerifier {
                     services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
                     transactions.jobs().totalCount().join().intValue(),
-                    names);
+                    names,
+                    services.get(TieredStorage.class).evictedSegments());
         }
     }
 

@@ -73,6 +73,7 @@ import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.health.SegmentMonitor;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.objectstore.NodeTiering;
+import io.mainstay.server.objectstore.RetryingObjectStore;
 import io.mainstay.server.trace.NodeTracing;
 import io.mainstay.server.traffic.ClusterTrafficCollector;
 import io.vertx.core.Vertx;
@@ -87,6 +88,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -427,8 +429,19 @@ public final class ServerNode implements StartedNode {
         Optional<BackupScheduler.Plan> plan =
                 BackupScheduler.Plan.of(
                         config.values(),
-                        core.services().find(ObjectStore.class).orElse(null),
+                        core.services()
+                                .find(ObjectStore.class)
+                                .map(store -> RetryingObjectStore.of(store, core.platform()))
+                                .orElse(null),
                         core.groups().clusterId());
+        AtomicReference<Supplier<List<String>>> overdue = new AtomicReference<>(List::of);
+        core.services()
+                .get(HealthChecks.class)
+                .addNodeCheck(
+                        "backup-old",
+                        "A scheduled backup is more than six hours overdue",
+                        "Search the log for 'backup', and check the destination and the clock.",
+                        () -> overdue.get().get());
         if (plan.isEmpty()) {
             return () -> "";
         }
@@ -440,6 +453,7 @@ public final class ServerNode implements StartedNode {
                         core.platform().clock(),
                         core.platform().threads());
         parts.add(scheduler);
+        overdue.set(scheduler::overdue);
         return scheduler::failure;
     }
 
@@ -472,7 +486,7 @@ public final class ServerNode implements StartedNode {
                 core.services().get(TieredStorage.class)::problem,
                 core::isReady,
                 () -> notes(sampler, core.services().get(ClockKeeper.class).time().retention()),
-                tls == null ? null : TlsFileValidator.certificateExpiry(tls).orElse(null),
+                tls == null ? null : TlsFileValidator.followExpiry(tls).orElse(null),
                 core.platform().clock());
     }
 

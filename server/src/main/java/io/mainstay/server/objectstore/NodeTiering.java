@@ -1,12 +1,16 @@
 package io.mainstay.server.objectstore;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.WorkerPool;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +27,9 @@ public final class NodeTiering implements AutoCloseable {
     private final Optional<S3ObjectStore> store;
     private final List<WorkerPool> pools = new ArrayList<>();
     private final TieredStorage storage;
+    private final NodeServices services;
+    private final Executor reads;
+    private final Duration holdTime;
 
     /// Registers itself, the [TieredStorage] and any [ObjectStore] as services.
     public NodeTiering(
@@ -32,20 +39,47 @@ public final class NodeTiering implements AutoCloseable {
             NodeServices services) {
         this.platform = platform;
         this.store = ObjectStoreSettings.open(settings);
+        this.services = services;
+        this.holdTime = Duration.ofDays(settings.number(ObjectStoreSettings.HOLD_DAYS));
+        this.reads = store.isEmpty() ? Runnable::run : newPool("mainstay-cold", READ_THREADS);
         this.storage =
                 new TieredStorage(
                         store.orElse(null),
                         ObjectStoreSettings.tierConfig(settings),
                         platform,
                         formatLevel,
-                        store.isEmpty() ? Runnable::run : newPool("mainstay-cold", READ_THREADS));
+                        reads);
         services.register(NodeTiering.class, this);
         services.register(TieredStorage.class, storage);
         store.ifPresent(client -> services.register(ObjectStore.class, client));
     }
 
+    /// Returns the time for which a backup that is not scheduled holds its objects.
+    public Duration holdTime() {
+        return holdTime;
+    }
+
     public void startUploads(String cluster) {
+        BucketComparison buckets =
+                new BucketComparison(
+                        store.orElse(null), cluster, services.get(PeerRpc.class), platform, reads);
+        services.get(HealthChecks.class)
+                .addNodeCheck(
+                        "object-store-differs",
+                        "Tiered storage evicts nothing, because these nodes cannot read this node's objects",
+                        "Give every node the same bucket and prefix, and copy objects from the wrong place to the right one.",
+                        buckets::differingNodes);
         if (store.isPresent()) {
+            storage.pauseEvictionWhile(() -> !buckets.isShared());
+            services.get(ServiceRuntime.class)
+                    .every(
+                            Duration.ofSeconds(1),
+                            () -> {
+                                if (storage.hasSegments()) {
+                                    buckets.compareIfDue();
+                                }
+                            });
+
             storage.startUploads(cluster, newPool("mainstay-upload", UPLOAD_THREADS));
         }
     }

@@ -1,5 +1,7 @@
 package io.mainstay.server.objectstore;
 
+import com.github.davidmoten.aws.lw.client.Credentials;
+
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -18,11 +20,14 @@ public final class ObjectStoreSettings {
 
     public static final String BACKUPS = "backup.object-store";
 
+    public static final String HOLD_DAYS = "backup.hold-days";
     private static final String ENDPOINT = "object-store.endpoint";
     private static final String BUCKET = "object-store.bucket";
     private static final String PREFIX = "object-store.prefix";
     private static final String REGION = "object-store.region";
     private static final String PATH_STYLE = "object-store.path-style";
+    private static final String CREDENTIALS = "object-store.credentials";
+    private static final String STATIC = "static";
     private static final String ACCESS_KEY = "object-store.access-key";
     private static final String SECRET_KEY = "object-store.secret-key";
     private static final String TIMEOUT = "object-store.timeout-ms";
@@ -38,6 +43,13 @@ public final class ObjectStoreSettings {
                             BACKUPS,
                             "false",
                             "Whether scheduled backups go to the object store; excludes backup.folder."),
+                    Setting.number(
+                            HOLD_DAYS,
+                            "30",
+                            "days",
+                            1,
+                            3_650,
+                            "Time for which a backup that is not scheduled keeps its objects of tiered storage."),
                     Setting.of(
                             Setting.Type.TEXT,
                             ENDPOINT,
@@ -63,6 +75,17 @@ public final class ObjectStoreSettings {
                             PATH_STYLE,
                             "true",
                             "Whether requests name the bucket in the path; otherwise in the host name."),
+                    Setting.choice(
+                            CREDENTIALS,
+                            STATIC,
+                            List.of(
+                                    STATIC,
+                                    "environment",
+                                    "profile",
+                                    "web-identity",
+                                    "container",
+                                    "instance"),
+                            "Source of the credentials; static uses the access key and the secret key."),
                     Setting.of(Setting.Type.TEXT, ACCESS_KEY, "", "Access key id.").asSecret(),
                     Setting.of(Setting.Type.TEXT, SECRET_KEY, "", "Secret access key.").asSecret(),
                     Setting.number(
@@ -107,7 +130,7 @@ public final class ObjectStoreSettings {
     public static List<SettingViolation> check(SettingValues values) {
         List<SettingViolation> violations = new ArrayList<>();
         if (values.text(ENDPOINT).isEmpty()) {
-            Stream.of(BUCKET, ACCESS_KEY, SECRET_KEY, BACKUPS)
+            Stream.of(BUCKET, CREDENTIALS, ACCESS_KEY, SECRET_KEY, BACKUPS)
                     .filter(key -> !values.text(key).equals(values.setting(key).defaultValue()))
                     .forEach(
                             key ->
@@ -137,8 +160,23 @@ public final class ObjectStoreSettings {
                 "names of letters, digits, '_', '.' and '-', separated by '/'",
                 violations);
         require(values, REGION, "[\\w-]+", "letters, digits and '-'", violations);
-        require(values, ACCESS_KEY, "\\p{Graph}+", "ASCII text without spaces", violations);
-        require(values, SECRET_KEY, ".+", "one line of text", violations);
+        if (values.text(CREDENTIALS).equals(STATIC)) {
+            require(values, ACCESS_KEY, "\\p{Graph}+", "ASCII text without spaces", violations);
+            require(values, SECRET_KEY, ".+", "one line of text", violations);
+        } else {
+            Stream.of(ACCESS_KEY, SECRET_KEY)
+                    .filter(key -> !values.text(key).isEmpty())
+                    .forEach(
+                            key ->
+                                    violations.add(
+                                            new SettingViolation(
+                                                    key,
+                                                    key
+                                                            + " requires "
+                                                            + CREDENTIALS
+                                                            + ": "
+                                                            + STATIC)));
+        }
         if (values.isOn(BACKUPS) && values.path("backup.folder").isPresent()) {
             violations.add(
                     new SettingViolation(
@@ -185,6 +223,10 @@ public final class ObjectStoreSettings {
                 + "/";
     }
 
+    public static boolean isConfigured(SettingValues values) {
+        return !values.text(ENDPOINT).isEmpty();
+    }
+
     /// Creates the client of the configured store, without connecting.
     public static Optional<S3ObjectStore> open(SettingValues values) {
         if (values.text(ENDPOINT).isEmpty()) {
@@ -196,9 +238,15 @@ public final class ObjectStoreSettings {
                         bucketUrl(values),
                         prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/",
                         values.text(REGION),
-                        values.text(ACCESS_KEY),
-                        values.text(SECRET_KEY),
+                        credentialsOf(values),
                         values.number(TIMEOUT)));
+    }
+
+    private static S3ObjectStore.CredentialSource credentialsOf(SettingValues values) {
+        String kind = values.text(CREDENTIALS);
+        return kind.equals(STATIC)
+                ? () -> Credentials.of(values.text(ACCESS_KEY), values.text(SECRET_KEY))
+                : AwsCredentialSources.of(kind, values.text(REGION));
     }
 
     static TierConfig tierConfig(SettingValues values) {

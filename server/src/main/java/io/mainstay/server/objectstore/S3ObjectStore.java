@@ -3,6 +3,7 @@ package io.mainstay.server.objectstore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.davidmoten.aws.lw.client.Client;
+import com.github.davidmoten.aws.lw.client.Credentials;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
@@ -21,10 +22,14 @@ import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +40,7 @@ import java.util.regex.Pattern;
 /// An [ObjectStore] that speaks S3's API. The library builds and signs the requests. The JDK's HTTP
 /// client sends them, because it can bound a whole exchange and follows no redirect.
 ///
-/// It contacts only the given URL, and looks for credentials nowhere.
+/// Apart from its [CredentialSource], it contacts only the given URL.
 public final class S3ObjectStore implements ObjectStore, AutoCloseable {
 
     private static final int MAX_ATTEMPTS = 2;
@@ -46,16 +51,27 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
     /// The timeout grows with the size of a transfer, by one second for about a megabyte.
     private static final int MIN_BYTES_PER_MS = 1_000;
 
+    private static final Set<String> TRANSIENT_CODES =
+            Set.of("RequestTimeout", "ExpiredToken", "OperationAborted");
+
     /// Only the code of an error is reported: the rest may repeat the credentials.
     private static final Pattern ERROR_CODE = Pattern.compile("<Code>(\\w{1,64})</Code>");
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Client client;
+    private final String bucketUrl;
+    private final String region;
+    private final CredentialSource credentials;
     private final String root;
     private final long timeoutMs;
+    private volatile boolean isClosed;
 
     private record Reply(int status, byte[] body) {}
+
+    /// Returns the credentials for one request. May block.
+    interface CredentialSource {
+        Credentials get() throws IOException;
+    }
 
     /// @param bucketUrl ends with a slash
     /// @param root precedes every key; empty, or ends with a slash
@@ -63,31 +79,53 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
             String bucketUrl,
             String root,
             String region,
-            String accessKey,
-            String secretKey,
+            CredentialSource credentials,
             long timeoutMs) {
+        this.bucketUrl = bucketUrl;
         this.root = root;
+        this.region = region;
+        this.credentials = credentials;
         this.timeoutMs = timeoutMs;
-        this.client =
-                Client.s3()
-                        .region(region)
-                        .accessKey(accessKey)
-                        .secretKey(secretKey)
-                        .baseUrlFactory((_, _) -> bucketUrl)
-                        .httpClient(
-                                (url, method, headers, body, _, limitMs) ->
-                                        exchange(url, method, headers, body, limitMs))
-                        .retryMaxAttempts(1)
-                        .retryCondition(_ -> false)
-                        .retryException(_ -> false)
-                        .build();
+    }
+
+    /// A client is a few fields, with fixed credentials.
+    private Client client() throws IOException {
+        if (isClosed) {
+            throw new RejectedException("the node is stopping");
+        }
+        return Client.s3()
+                .region(region)
+                .credentials(credentials.get())
+                .baseUrlFactory((_, _) -> bucketUrl)
+                .httpClient(
+                        (url, method, headers, body, _, limitMs) ->
+                                exchange(url, method, headers, body, limitMs))
+                .retryMaxAttempts(1)
+                .retryCondition(_ -> false)
+                .retryException(_ -> false)
+                .build();
     }
 
     @Override
     public void put(String key, byte[] content) throws IOException {
         requireSuccess(
                 "PUT " + key,
-                send(object(key).method(HttpMethod.PUT).requestBody(content), content.length));
+                send(
+                        object(key)
+                                .method(HttpMethod.PUT)
+                                .header("Content-MD5", md5(content))
+                                .requestBody(content),
+                        content.length));
+    }
+
+    /// A bucket with Object Lock accepts no upload without a checksum.
+    private static String md5(byte[] content) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
@@ -107,7 +145,8 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
             throw new MissingObjectException(key);
         }
         if (body.length > length || (reply.status != 206 && position > 0)) {
-            throw new IOException("GET " + key + ": the object store does not support ranges");
+            throw new RejectedException(
+                    "GET " + key + ": the object store does not support ranges");
         }
         return body;
     }
@@ -125,7 +164,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         List<String> keys = new ArrayList<>();
         String token = "";
         do {
-            Request request = client.query("list-type", "2").query("prefix", root + prefix);
+            Request request = client().query("list-type", "2").query("prefix", root + prefix);
             byte[] body =
                     requireSuccess(
                             "LIST " + prefix,
@@ -152,8 +191,8 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         return keys;
     }
 
-    private Request object(String key) {
-        return client.path((root + key).split("/", -1));
+    private Request object(String key) throws IOException {
+        return client().path((root + key).split("/", -1));
     }
 
     /// Retries once, since the store may have closed an idle connection. Callers retry with a backoff.
@@ -161,7 +200,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
         request.readTimeout(timeoutMs + bytes / MIN_BYTES_PER_MS, TimeUnit.MILLISECONDS);
         for (int attempt = 1; ; attempt++) {
             try (ResponseInputStream response = request.responseInputStream()) {
-                if (response.statusCode() < 500 || attempt == MAX_ATTEMPTS) {
+                if (!isTransient(response.statusCode()) || attempt == MAX_ATTEMPTS) {
                     return new Reply(response.statusCode(), response.readAllBytes());
                 }
             } catch (UncheckedIOException e) {
@@ -170,6 +209,10 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
                 }
             }
         }
+    }
+
+    private static boolean isTransient(int status) {
+        return status == 408 || status == 429 || (status >= 500 && status != 501);
     }
 
     private ResponseInputStream exchange(
@@ -227,8 +270,11 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
 
     private static byte[] requireSuccess(String operation, Reply reply) throws IOException {
         if (reply.status / 100 != 2) {
-            throw new IOException(
-                    (operation + ": HTTP " + reply.status + " " + errorCode(reply)).strip());
+            String message =
+                    (operation + ": HTTP " + reply.status + " " + errorCode(reply)).strip();
+            throw isTransient(reply.status) || TRANSIENT_CODES.contains(errorCode(reply))
+                    ? new IOException(message)
+                    : new RejectedException(message);
         }
         return reply.body;
     }
@@ -241,6 +287,7 @@ public final class S3ObjectStore implements ObjectStore, AutoCloseable {
     /// Fails the requests in progress.
     @Override
     public void close() {
+        isClosed = true;
         http.shutdownNow();
     }
 }

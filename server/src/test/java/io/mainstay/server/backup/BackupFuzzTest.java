@@ -21,7 +21,16 @@ class BackupFuzzTest {
 
     private static final BackupHeader HEADER =
             new BackupHeader(
-                    "2026-12-24T18:00:00Z", "n1", "0.3.0", "c", 1 << 20, 1_000, true, "", Map.of());
+                    "2026-12-24T18:00:00Z",
+                    "n1",
+                    "0.3.0",
+                    "c",
+                    1 << 20,
+                    1_000,
+                    true,
+                    "",
+                    Map.of(),
+                    true);
 
     @Test
     void frames() throws Exception {

@@ -32,12 +32,14 @@ class BackupSchedulerTest {
     private Instant now = Instant.parse("2026-03-01T10:20:30Z");
     private String failureMessage = "";
     private boolean truncated;
+    private String cluster = "c";
+    private long uptimeNanos;
     private long retentionMs = Long.MAX_VALUE;
 
     private BackupScheduler schedule(int keep, Integer... hours) {
         return scheduler(
                 new BackupScheduler.Plan(
-                        new DirectoryBackups(directory),
+                        new DirectoryBackups(directory, cluster),
                         null,
                         new TreeSet<>(List.of(hours)),
                         keep,
@@ -59,7 +61,7 @@ class BackupSchedulerTest {
 
                     @Override
                     public long nanoTime() {
-                        return 0;
+                        return uptimeNanos;
                     }
                 };
 
@@ -73,7 +75,17 @@ class BackupSchedulerTest {
         BackupFrameWriter frames = new BackupFrameWriter(to);
         frames.write(
                 BackupFrame.Type.HEAD,
-                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true, "", Map.of())
+                new BackupHeader(
+                                now.toString(),
+                                "node/1",
+                                "0",
+                                cluster,
+                                1 << 24,
+                                0,
+                                true,
+                                "",
+                                Map.of(),
+                                false)
                         .encode());
         if (!truncated) {
             frames.write(BackupFrame.Type.END);
@@ -125,6 +137,36 @@ class BackupSchedulerTest {
         now = now.plusSeconds(30 * 86_400);
         schedule.runIfDue();
         assertThat(files()).hasSize(2);
+    }
+
+    @Test
+    void aRestoredCopyNeitherCountsNorPrunesTheBackupsOfItsOriginal() throws IOException {
+        schedule(1, 0).runIfDue();
+        cluster = "copy";
+        BackupScheduler copy = schedule(1, 0);
+        copy.runIfDue();
+        assertThat(copy.failure()).contains("another cluster");
+        for (String time : List.of("01T11", "02T11")) {
+            now = Instant.parse("2026-03-%s:00:00Z".formatted(time));
+            copy.runIfDue();
+            assertThat(files())
+                    .containsExactly(
+                            "mainstay-node_1-20260301T102030Z.backup",
+                            "mainstay-node_1-202603%s0000Z.backup".formatted(time));
+        }
+    }
+
+    @Test
+    void aBackupThatIsLongOverdueIsReported() {
+        BackupScheduler schedule = schedule(1, 0);
+        schedule.runIfDue();
+        uptimeNanos = Duration.ofDays(1).toNanos();
+        now = Instant.parse("2026-03-02T05:59:00Z");
+        assertThat(schedule.overdue()).isEmpty();
+        now = Instant.parse("2026-03-02T06:01:00Z");
+        assertThat(schedule.overdue()).containsExactly("the newest is from 2026-03-01T10:20:30Z");
+        schedule.runIfDue();
+        assertThat(schedule.overdue()).isEmpty();
     }
 
     @Test
