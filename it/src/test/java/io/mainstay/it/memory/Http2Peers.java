@@ -23,6 +23,7 @@ import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,12 @@ final class Http2Peers implements AutoCloseable {
                                     protected void initChannel(Channel channel) {
                                         channel.pipeline()
                                                 .addLast(
-                                                        Http2FrameCodecBuilder.forServer().build(),
+                                                        Http2FrameCodecBuilder.forServer()
+                                                                .initialSettings(
+                                                                        new Http2Settings()
+                                                                                .maxConcurrentStreams(
+                                                                                        maxStreams))
+                                                                .build(),
                                                         new Http2MultiplexHandler(responder));
                                     }
                                 })
