@@ -88,7 +88,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -434,27 +433,24 @@ public final class ServerNode implements StartedNode {
                                 .map(store -> RetryingObjectStore.of(store, core.platform()))
                                 .orElse(null),
                         core.groups().clusterId());
-        AtomicReference<Supplier<List<String>>> overdue = new AtomicReference<>(List::of);
+        Optional<BackupScheduler> scheduler =
+                plan.map(
+                        each ->
+                                BackupScheduler.start(
+                                        each,
+                                        core.cluster().name(),
+                                        backupWriter,
+                                        core.platform().clock(),
+                                        core.platform().threads()));
+        scheduler.ifPresent(parts::add);
         core.services()
                 .get(HealthChecks.class)
                 .addNodeCheck(
                         "backup-old",
                         "A scheduled backup is more than six hours overdue",
                         "Search the log for 'backup', and check the destination and the clock.",
-                        () -> overdue.get().get());
-        if (plan.isEmpty()) {
-            return () -> "";
-        }
-        BackupScheduler scheduler =
-                BackupScheduler.start(
-                        plan.get(),
-                        core.cluster().name(),
-                        backupWriter,
-                        core.platform().clock(),
-                        core.platform().threads());
-        parts.add(scheduler);
-        overdue.set(scheduler::overdue);
-        return scheduler::failure;
+                        () -> scheduler.map(BackupScheduler::overdue).orElse(List.of()));
+        return () -> scheduler.map(BackupScheduler::failure).orElse("");
     }
 
     private static NodeHealth createHealth(
