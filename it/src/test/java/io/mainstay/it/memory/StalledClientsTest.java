@@ -86,9 +86,22 @@ class StalledClientsTest {
                 List.of(Stall.AMQP_CONSUMERS, Stall.AMQP_FAN_OUT, Stall.AMQP_TRANSACTIONS);
         try (NodeProcess node = start(256, "G1");
                 var _ = new StalledClients(node, NodeProcess::port, stalls, 0)) {
-            assertThat(FullStores.pools(node).keySet())
-                    .map(Object::toString)
-                    .contains("queue-deliveries/amqp", "amqp-transactions");
+            // The requests may still be in the kernel's buffers.
+            Conditions.await(
+                    "stalled deliveries and transactions",
+                    TIMEOUT,
+                    () ->
+                            FullStores.pools(node)
+                                            .keySet()
+                                            .containsAll(
+                                                    List.of(
+                                                            "queue-deliveries/amqp",
+                                                            "amqp-transactions"))
+                                    && bytes(node, "pools.queue-deliveries.usedBytes")
+                                                    + bytes(
+                                                            node,
+                                                            "pools.amqp-transactions.usedBytes")
+                                            > 32 << 20);
             assertThat(FullStores.pools(node).toString()).doesNotContain("usedBytes=-");
             assertThat(TestHttp.get(node.httpUrl() + "/metrics").body().lines())
                     .filteredOn(line -> line.startsWith("mainstay_memory_namespace_buffers_bytes{"))
