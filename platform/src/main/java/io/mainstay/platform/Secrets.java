@@ -16,8 +16,13 @@ public final class Secrets {
         return value;
     }
 
-    /// Returns `bytes` random bytes as URL-safe Base64 without padding.
+    /// Returns `bytes` random bytes as URL-safe Base64 without padding. The text never starts with
+    /// `-`, which a command line would take for an option.
     public static String text(int bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(bytes));
+        String text;
+        do {
+            text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(bytes));
+        } while (text.startsWith("-"));
+        return text;
     }
 }
