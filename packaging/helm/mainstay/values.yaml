@@ -30,6 +30,10 @@ tolerations: []
 readiness: local
 # Pause between the pods of a rolling update.
 minReadySeconds: 45
+# How long a pod that is deleted waits for the cluster to be available without it.
+mayStopSeconds: 600
+# Listens on IPv6 addresses too.
+ipv6: false
 clusterDomain: cluster.local
 
 tls:

@@ -76,8 +76,12 @@ kafka-tls: 9093
 {{- end }}
 {{- $config := fromYaml .Values.config }}
 {{- $kafka := $config.kafka | default dict }}
-{{- if and (or $isCluster (.Values.tls).secret) (not (hasKey $config "kafka.advertised-host")) (not (hasKey $kafka "advertised-host")) }}
-- {name: MAINSTAY_KAFKA_ADVERTISED_HOST, value: "$(MAINSTAY_NODE_ID).{{ .Release.Name }}-nodes.{{ include "mainstay.domain" . }}"}
+{{- $host := print "$(MAINSTAY_NODE_ID)." .Release.Name "-nodes." (include "mainstay.domain" .) }}
+{{- if and (or $isCluster (.Values.tls).secret) (not (hasKey $config "advertised-host")) }}
+- {name: MAINSTAY_ADVERTISED_HOST, value: {{ quote $host }}}
+{{- end }}
+{{- if .Values.ipv6 }}
+- {name: MAINSTAY_BIND, value: "::"}
 {{- end }}
 {{- with (.Values.externalKafka).domain }}
 {{- range list "listeners" "advertised-listeners" "listener-security" }}

@@ -3,6 +3,7 @@
 {{- $antiAffinity := .Values.antiAffinity | default "preferred" -}}
 {{- $zoneSpread := .Values.zoneSpread | default "preferred" -}}
 {{- $isCluster := gt (int .Values.nodes) 1 -}}
+{{- $mayStop := int (ternary 600 .Values.mayStopSeconds (kindIs "invalid" .Values.mayStopSeconds)) -}}
 {{- if not (or .Values.clusterSecret .Values.existingSecret) -}}
 {{- if $isCluster -}}
 {{- fail "More than one node requires clusterSecret or existingSecret" -}}
@@ -32,7 +33,7 @@ spec:
       annotations:
         checksum/config: {{ .Values.config | sha256sum | quote }}
     spec:
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: {{ add 120 (ternary $mayStop 0 $isCluster) }}
       automountServiceAccountToken: false
       enableServiceLinks: false
 {{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" }}
@@ -77,9 +78,12 @@ spec:
             capabilities: {drop: [ALL]}
           env:
             {{- include "mainstay.mergedEnv" . | trim | nindent 12 }}
-{{- if and $isCluster (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
-          # The Service still sends new connections for a moment after a pod is deleted.
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
+{{- if $isCluster }}
+          # The Service still sends new connections for a moment after a pod is deleted. Then the pod
+          # waits until the cluster stays available without it.
+          lifecycle:
+            preStop:
+              httpGet: {path: "/may-stop?delay=5&wait={{ $mayStop }}", port: http, scheme: {{ $scheme }}}
 {{- end }}
           ports:
 {{- range $name, $port := include "mainstay.ports" . | fromYaml }}

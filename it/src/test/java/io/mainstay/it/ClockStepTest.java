@@ -2,6 +2,7 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -23,8 +24,6 @@ import redis.clients.jedis.Jedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,28 +37,6 @@ class ClockStepTest {
     private static final long DAY_SECONDS = 86_400;
 
     @TempDir Path home;
-
-    private void setClock(String offset) throws IOException {
-        Files.move(
-                Files.writeString(home.resolve("offset.new"), offset),
-                home.resolve("offset"),
-                StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private Path javaWithFakeTime() throws IOException {
-        Path wrapper =
-                Files.writeString(
-                        home.resolve("java"),
-                        """
-                #!/bin/sh
-                LD_PRELOAD=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1) || exit 1
-                export LD_PRELOAD FAKETIME_TIMESTAMP_FILE='%s' FAKETIME_CACHE_DURATION=1
-                export FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0
-                exec '%s' "$@"
-                """
-                                .formatted(home.resolve("offset"), JavaProcess.sameJava()));
-        return Files.setPosixFilePermissions(wrapper, PosixFilePermissions.fromString("rwx------"));
-    }
 
     private static Map<String, Object> kafka(NodeProcess node) {
         return Map.of("bootstrap.servers", node.address() + ":" + node.port("kafka"));
@@ -111,11 +88,11 @@ class ClockStepTest {
 
     @Test
     void aClockThatWasAheadDeletesNothingAndItsCorrectionBringsTheTimeBack() throws Exception {
-        setClock("+0");
+        FakeClock clock = new FakeClock(home);
         Files.createDirectory(home.resolve("backups"));
         try (NodeProcess node =
                 NodeProcess.start(
-                        javaWithFakeTime(),
+                        clock.wrap(JavaProcess.sameJava()),
                         List.of(),
                         home,
                         "backup.folder=" + home.resolve("backups"),
@@ -131,7 +108,7 @@ class ClockStepTest {
             }
             Conditions.await("the first backup", TIMEOUT, () -> backups() == 1);
 
-            setClock("+30d");
+            clock.set("+30d");
             Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == 30);
             assertRetained(node);
             Conditions.await("a backup beside the old one", TIMEOUT, () -> backups() == 2);
@@ -139,7 +116,7 @@ class ClockStepTest {
             node.restart();
             assertThat(overview(node)).contains("retention ignores that gap");
 
-            setClock("+0");
+            clock.set("+0");
             Conditions.await("the correction", TIMEOUT, () -> daysAhead(node) == 0);
             try (Jedis redis = new Jedis(node.address(), node.port("redis"), 30_000)) {
                 redis.set("session", "x");
@@ -148,6 +125,43 @@ class ClockStepTest {
             }
             assertRetained(node);
             assertThat(overview(node)).doesNotContain("retention ignores that gap");
+        }
+    }
+
+    private static long listTime(NodeProcess node) throws Exception {
+        String body =
+                TestHttp.get(
+                                "http://"
+                                        + node.nacosAddress()
+                                        + "/nacos/v1/ns/instance/list?serviceName=any")
+                        .body();
+        return ((Number) CliJson.member(CliJson.parse(body), "lastRefTime")).longValue();
+    }
+
+    @Test
+    void nacosClientsAcceptListsAfterACorrectionAndAnOperatorEndsAGap() throws Exception {
+        FakeClock clock = new FakeClock(home);
+        try (NodeProcess node =
+                NodeProcess.start(clock.wrap(JavaProcess.sameJava()), List.of(), home)) {
+            InProcessCli cli = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
+            assertThat(cli.run("cluster", "confirm-time", "--yes").err()).contains("no gap");
+            clock.set("+30d");
+            Conditions.await(
+                    "the gap",
+                    TIMEOUT,
+                    () -> overview(node).contains("retention ignores that gap"));
+            assertThat(cli.run("cluster", "confirm-time", "--yes").exitCode()).isZero();
+            Conditions.await(
+                    "its end",
+                    TIMEOUT,
+                    () -> !overview(node).contains("retention ignores that gap"));
+            long ahead = listTime(node);
+            clock.set("+0");
+            Conditions.await("the correction", TIMEOUT, () -> daysAhead(node) == 0);
+            Conditions.await("a later list", TIMEOUT, () -> listTime(node) > ahead);
+            node.kill();
+            node.restart();
+            assertThat(listTime(node)).isGreaterThan(ahead);
         }
     }
 }

@@ -27,6 +27,12 @@ public interface Clock {
         return false;
     }
 
+    /// Returns a total of the steps back that [#wallMs] has made. The sum of the two never decreases
+    /// by more than half a minute.
+    default long rewoundMs() {
+        return 0;
+    }
+
     /// Returns an upper bound for the time by which data may be deleted for its age. It stays behind
     /// after a large step forward or a long downtime, since the clock may be wrong.
     default long retentionMs() {

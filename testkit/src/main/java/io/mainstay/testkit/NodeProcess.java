@@ -32,8 +32,7 @@ public final class NodeProcess extends TestNode {
                     "-XX:+UseSerialGC",
                     "-XX:MetaspaceSize=128m",
                     "--sun-misc-unsafe-memory-access=allow",
-                    "--enable-native-access=ALL-UNNAMED",
-                    "-Djava.net.preferIPv4Stack=true");
+                    "--enable-native-access=ALL-UNNAMED");
 
     /// The settings that an earlier release rejects because it lacks their module, by class path.
     /// Finding one costs a failed start.

@@ -28,7 +28,9 @@ import picocli.CommandLine.Option;
     MoveReplicasCommand.class,
     RemoveNodeCommand.class,
     FinalizeUpgradeCommand.class,
-    RotateClusterCaCommand.class
+    RotateClusterCaCommand.class,
+    ConfirmTimeCommand.class,
+    AcceptDamageCommand.class
 })
 public final class ClusterCli {
     @Option(

@@ -45,7 +45,7 @@ final class RemoveNodeCommand extends AdminCommand {
     @Option(
             names = "--lose-data",
             description =
-                    "Proceeds even if queues, topics or transactions have no replica on another node.")
+                    "Proceeds even if queues, topics or transactions have no replica on another node, or no majority.")
     private boolean loseData;
 
     @Option(

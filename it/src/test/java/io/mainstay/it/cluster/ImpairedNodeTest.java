@@ -21,6 +21,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import redis.clients.jedis.Jedis;
+
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -183,6 +185,9 @@ class ImpairedNodeTest {
                         new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
+            try (Jedis redis = new Jedis(one.address(), one.redisPort(), 60_000)) {
+                redis.set("own", "old");
+            }
             disk.exhaust();
             Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
 
@@ -195,11 +200,62 @@ class ImpairedNodeTest {
             for (QueueBacklog each : published) {
                 each.close();
             }
-
+            assertServesCurrentState(one, two);
             disk.free();
             cluster.awaitHealth();
             Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
+            assertThat(one.process().log())
+                    .contains("stores entries on this node again")
+                    .doesNotContain("is fenced");
+            one.kill();
+            one.restart();
+            try (Jedis redis = new Jedis(one.address(), one.redisPort(), 60_000)) {
+                assertThat(redis.get("own")).isEqualTo("write");
+            }
         }
+    }
+
+    private static void assertServesCurrentState(NodeProcess full, NodeProcess healthy)
+            throws Exception {
+        try (Jedis here = new Jedis(full.address(), full.redisPort(), 60_000);
+                Jedis there = new Jedis(healthy.address(), healthy.redisPort(), 60_000)) {
+            // Enough for snapshots, in commands that span several entries.
+            for (int i = 0; i < 40; i++) {
+                String value = (i + " ").repeat(1_000_000);
+                there.set("large", value);
+                assertThat(value.equals(here.get("large"))).isTrue();
+            }
+            here.set("own", "write");
+            assertThat(there.get("own")).isEqualTo("write");
+        }
+        assertThat(full.process().log()).contains("stops storing entries");
+        String nacos = "/nacos/v1/cs/configs?dataId=d&group=G";
+        for (int i = 0; i < 40; i++) {
+            String content = (i + "-").repeat(1_000);
+            assertThat(
+                            TestHttp.call(
+                                            "POST",
+                                            "http://"
+                                                    + healthy.nacosAddress()
+                                                    + nacos
+                                                    + "&content="
+                                                    + content,
+                                            "")
+                                    .body())
+                    .isEqualTo("true");
+            assertThat(TestHttp.get("http://" + full.nacosAddress() + nacos).body())
+                    .isEqualTo(content);
+        }
+        TestHttp.call(
+                "POST",
+                "http://"
+                        + healthy.nacosAddress()
+                        + "/nacos/v1/ns/instance?serviceName=shop&ip=10.1.2.3&port=80",
+                "");
+        Conditions.await(
+                "the instance",
+                TIMEOUT,
+                () -> TestHttp.get(full.eurekaUrl() + "apps").body().contains("10.1.2.3"));
     }
 
     @Test

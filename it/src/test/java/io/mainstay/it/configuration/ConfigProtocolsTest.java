@@ -167,6 +167,21 @@ class ConfigProtocolsTest {
                                 .asString())
                 .isEqualTo("[1]");
         assertThat(apollo("/configfiles/raw/pay/default/rules.json")).hasToString("[1]");
+        assertThat(
+                        TestHttp.get(
+                                        node.addresses().get("apollo")
+                                                + "/configfiles/raw/pay/default/rules.json")
+                                .contentType())
+                .startsWith("application/json");
+        Conditions.await(
+                "another letter case",
+                DEADLINE,
+                () ->
+                        TestHttp.get(
+                                        node.addresses().get("apollo")
+                                                + "/configfiles/json/pay/east/fx.DB")
+                                .body()
+                                .contains("east"));
         get("apollo", 404, "/configs/pay/default/application");
         get("apollo", 400, "/configs/pay:east/default/FX.db");
     }
@@ -236,9 +251,14 @@ class ConfigProtocolsTest {
         get("apollo", 401, path);
         get("apollo", 401, path, signed(path, "another secret key", now));
         get("apollo", 401, path, signed(path, secret, now - 120_000));
-        for (String other : List.of("/ns/other" + path, path.replace("vault", "pay"))) {
-            get("apollo", 401, other, signed(other, secret, now));
-        }
+        documents.publish("APOLLO_ACCESS_KEYS/safe", "the key of another application");
+        String other = path.replace("vault", "safe");
+        get("apollo", 401, other, signed(other, secret, now));
+        // Without an access key, the signature is ignored.
+        get("apollo", 404, "/ns/other" + path, signed("/ns/other" + path, secret, now));
+        documents.publish("open/application.properties", "a=1");
+        String open = path.replace("vault", "open");
+        apollo(open, signed(open, secret, now));
     }
 
     @Test

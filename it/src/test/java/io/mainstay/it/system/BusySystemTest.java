@@ -28,7 +28,10 @@ class BusySystemTest {
                                 LoadCatalog.ROCKETMQ_5,
                                 LoadCatalog.REDIS),
                         EnumSet.complementOf(
-                                EnumSet.of(SystemFault.FULL_DISK, SystemFault.OVERLOAD)))
+                                EnumSet.of(
+                                        SystemFault.FULL_DISK,
+                                        SystemFault.CLOCK_STEPS,
+                                        SystemFault.OVERLOAD)))
                 .run(directory, Path.of("target", "faults-busy.html"));
     }
 }

@@ -8,7 +8,9 @@ import io.mainstay.it.memory.StalledClients;
 import io.mainstay.it.system.load.NodeCondition;
 import io.mainstay.it.system.load.QueueAdmin;
 import io.mainstay.it.system.load.RegisterLoad;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -90,6 +92,23 @@ record FaultInjector(SystemCluster cluster, RunningLoads loads, int victim, Rand
                         node, cluster.context::port, List.of(Stall.values()), IDLE_CONNECTIONS)) {
             loads.awaitProgress();
         }
+    }
+
+    /// Steps one node's clock both ways, by seconds and by years. No client may notice.
+    void stepClock() throws IOException {
+        NodeProcess observer = cluster.nodes().get(cluster.diskNode);
+        for (String offset : List.of("+45", "-2y", "-45", "+2y")) {
+            cluster.clock.set(offset);
+            Conditions.await(
+                    "the step to " + offset,
+                    Duration.ofMinutes(1),
+                    () ->
+                            TestHttp.get(observer.httpUrl() + "/api/v1/overview")
+                                    .body()
+                                    .contains("clocks-differ"));
+            loads.awaitProgress();
+        }
+        cluster.clock.set("+0");
     }
 
     /// Fills the disk to the last byte, until the node lags by more than its readers may see.

@@ -2,6 +2,7 @@ package io.mainstay.it.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.FakeClock;
 import io.mainstay.it.cluster.SmallDisk;
 import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.it.system.load.ExtraPorts;
@@ -48,12 +49,27 @@ final class SystemCluster implements AutoCloseable {
     final LoadContext context;
     private final ThreeNodeCluster cluster;
 
-    SystemCluster(Path directory, int diskNode) throws Exception {
+    /// The clock of the node after [#diskNode].
+    final FakeClock clock;
+
+    /// @param stepsClock whether [#clock] takes effect, which slows its node
+    SystemCluster(Path directory, int diskNode, boolean stepsClock) throws Exception {
+        clock = new FakeClock(directory.resolve("clock"));
         this.diskNode = diskNode;
         network = new ProxiedNetwork(SIZE, directory);
         disk = new SmallDisk(directory.resolve(ThreeNodeCluster.NAMES.get(diskNode)), DISK_MIB);
         List<TestHost> hosts = new ArrayList<>(network.hosts());
         hosts.set(diskNode, disk.attachTo(hosts.get(diskNode)));
+        if (stepsClock) {
+            TestHost host = hosts.get((diskNode + 1) % SIZE);
+            hosts.set(
+                    (diskNode + 1) % SIZE,
+                    new TestHost(
+                            clock.wrap(host.java()),
+                            host.flags(),
+                            host.address(),
+                            host.peerAddress()));
+        }
         hosts.replaceAll(SystemCluster::withHeap);
         List<ExtraPorts> ports = Stream.generate(ExtraPorts::reserve).limit(SIZE).toList();
         cluster =

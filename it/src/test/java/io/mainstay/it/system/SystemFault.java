@@ -19,6 +19,7 @@ enum SystemFault {
     ISOLATION(3, FaultInjector::isolate),
     LONG_ISOLATION(1, injector -> injector.disconnectOne(ClusterFault.LONG_ALONE)),
     FULL_DISK(1, FaultInjector::exhaustDisk),
+    CLOCK_STEPS(1, FaultInjector::stepClock),
     OVERLOAD(1, FaultInjector::overload);
 
     private interface Injection {

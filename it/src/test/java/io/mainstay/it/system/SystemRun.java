@@ -58,7 +58,10 @@ final class SystemRun {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         System.out.printf("System test: -Dmainstay.seed=%d, logs in %s%n", SEED, directory);
         try (SystemCluster cluster =
-                        new SystemCluster(directory, random.nextInt(SystemCluster.SIZE));
+                        new SystemCluster(
+                                directory,
+                                random.nextInt(SystemCluster.SIZE),
+                                faults.contains(SystemFault.CLOCK_STEPS));
                 RunningLoads loads = new RunningLoads(rate)) {
             cluster.awaitRecovery();
             loads.start(cluster.context, entries);

@@ -44,11 +44,16 @@ public final class ClockKeeper implements AutoCloseable {
     /// The file is written when a value has changed by this much.
     private static final long STORE_STEP_MS = Duration.ofMinutes(5).toMillis();
 
+    private record Stored(RetentionClock.State state, long rewoundMs) {
+        static final Stored NONE = new Stored(RetentionClock.State.NONE, 0);
+    }
+
     private final ClusterTime time;
     private final Platform platform;
     private final Set<Integer> polling = ConcurrentHashMap.newKeySet();
     private final CountDownLatch trusted = new CountDownLatch(1);
     private RetentionClock.State stored;
+    private long storedRewoundMs;
     private Threads.Handle ticker = () -> {};
     private long polledAt;
     private long leaderlessAt;
@@ -58,13 +63,16 @@ public final class ClockKeeper implements AutoCloseable {
         this.time = time;
         this.platform = platform;
         this.stored = time.retention().state();
+        this.storedRewoundMs = time.rewoundMs();
     }
 
     /// @param machine has the machine's own clock
     /// @param gapHold see [RetentionClock]
     public static ClockKeeper open(Platform machine, Duration gapHold) throws IOException {
+        Stored stored = read(machine.disk());
         ClusterTime time =
-                new ClusterTime(machine.clock(), new RetentionClock(read(machine.disk()), gapHold));
+                new ClusterTime(machine.clock(), new RetentionClock(stored.state, gapHold));
+        time.adoptRewound(stored.rewoundMs);
         time.setPeers(PeerAddressBook.read(machine.disk()).others().keySet());
         return new ClockKeeper(time, machine);
     }
@@ -79,9 +87,10 @@ public final class ClockKeeper implements AutoCloseable {
                 CallKind.CLOCK,
                 (_, _) ->
                         CompletableFuture.completedFuture(
-                                ByteBuffer.allocate(2 * Long.BYTES)
+                                ByteBuffer.allocate(3 * Long.BYTES)
                                         .putLong(time.machineMs())
                                         .putLong(time.retentionMs())
+                                        .putLong(time.rewoundMs())
                                         .flip()));
     }
 
@@ -123,7 +132,8 @@ public final class ClockKeeper implements AutoCloseable {
         RetentionClock.State state = time.retention().state();
         logGap(state);
         if (Math.abs(state.timeMs() - stored.timeMs()) > STORE_STEP_MS
-                || Math.abs(state.gapMs() - stored.gapMs()) > STORE_STEP_MS) {
+                || Math.abs(state.gapMs() - stored.gapMs()) > STORE_STEP_MS
+                || time.rewoundMs() != storedRewoundMs && state.timeMs() >= 0) {
             store(state);
         }
     }
@@ -139,6 +149,7 @@ public final class ClockKeeper implements AutoCloseable {
                             polling.remove(node);
                             if (failure == null) {
                                 time.onSample(node, sentAt, response.getLong(), response.getLong());
+                                time.adoptRewound(response.getLong());
                             } else if (isRejection(failure) && !time.allowsSteps()) {
                                 // A node of 0.3.0 has no say.
                                 time.onSample(
@@ -164,32 +175,35 @@ public final class ClockKeeper implements AutoCloseable {
     }
 
     /// A file that is missing or damaged only hides a gap before this start.
-    private static RetentionClock.State read(Disk disk) throws IOException {
+    private static Stored read(Disk disk) throws IOException {
         if (!disk.exists(FILE)) {
-            return RetentionClock.State.NONE;
+            return Stored.NONE;
         }
         ByteBuffer bytes = ByteBuffer.allocate(128);
         try (Disk.File file = disk.open(FILE, false)) {
             file.read(bytes, 0);
         }
         Matcher line =
-                Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})\\s*")
+                Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})\\s*")
                         .matcher(StandardCharsets.US_ASCII.decode(bytes.flip()));
         if (!line.matches()) {
             LOG.warn("Ignoring the damaged file {}", disk.describe(FILE));
-            return RetentionClock.State.NONE;
+            return Stored.NONE;
         }
-        return new RetentionClock.State(
-                Long.parseLong(line.group(1)),
-                Long.parseLong(line.group(2)),
-                Long.parseLong(line.group(3)));
+        return new Stored(
+                new RetentionClock.State(
+                        Long.parseLong(line.group(1)),
+                        Long.parseLong(line.group(2)),
+                        Long.parseLong(line.group(3))),
+                Long.parseLong(line.group(4)));
     }
 
     /// After a failure, the next start sees a larger gap.
     private void store(RetentionClock.State state) {
         stored = state;
+        storedRewoundMs = time.rewoundMs();
         try {
-            write(platform.disk(), state);
+            write(platform.disk(), state, storedRewoundMs);
         } catch (IOException e) {
             LOG.warn("Cannot store the time: {}", e.toString());
         }
@@ -197,7 +211,20 @@ public final class ClockKeeper implements AutoCloseable {
 
     /// Also records the time of a backup in the directory to which it is restored.
     public static void write(Disk disk, RetentionClock.State state) throws IOException {
-        String line = state.timeMs() + " " + state.gapMs() + " " + state.heldMs() + "\n";
+        write(disk, state, 0);
+    }
+
+    private static void write(Disk disk, RetentionClock.State state, long rewoundMs)
+            throws IOException {
+        String line =
+                state.timeMs()
+                        + " "
+                        + state.gapMs()
+                        + " "
+                        + state.heldMs()
+                        + " "
+                        + rewoundMs
+                        + "\n";
         try (Disk.File file = disk.open(FILE + ".tmp", true)) {
             file.truncate(0);
             file.write(StandardCharsets.US_ASCII.encode(line), 0);

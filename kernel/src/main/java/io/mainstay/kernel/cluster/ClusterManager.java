@@ -65,7 +65,7 @@ public final class ClusterManager implements AutoCloseable {
     private final MemoryTree memory;
     private volatile IntSupplier formatLevel = () -> FormatLevel.FIRST;
     private volatile String zone = "";
-    private LeaderFitness fitness = LeaderFitness.ALL;
+    private volatile LeaderFitness fitness = LeaderFitness.ALL;
     private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
     private Supplier<Set<Integer>> dead = Set::of;
     private volatile PeerAddressBook addressBook;
@@ -309,6 +309,14 @@ public final class ClusterManager implements AutoCloseable {
     /// Whether a node is reachable, as far as this node knows.
     public boolean isReachable(int node) {
         return link.isConnected(node);
+    }
+
+    /// Whether another node is reachable and has opened its client ports, so that clients may be
+    /// sent to it. A starting node is reachable long before that.
+    public boolean isServing(int node) {
+        return isReachable(node)
+                && members().byNode().get(node) instanceof ClusterMember member
+                && fitness.hasStarted(member);
     }
 
     /// Starts connecting to the other nodes. Called when the raft groups are open but not yet

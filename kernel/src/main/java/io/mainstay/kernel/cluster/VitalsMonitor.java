@@ -109,6 +109,9 @@ public final class VitalsMonitor implements LeaderFitness {
             if (!others.isEmpty()) {
                 probeDriver();
             }
+        } else {
+            // Clients are sent to a node only once it has responded.
+            peerIds.get().stream().filter(node -> !peers.containsKey(node)).forEach(this::poll);
         }
         own = ownVitals();
     }

@@ -32,6 +32,7 @@ final class ClusterObserver {
     private final PlacementContext context;
     private final PlacementConfig config;
     private final FailedReplicaTracker failures;
+    private final StalledCopyTracker copies = new StalledCopyTracker();
     private final Map<Integer, Long> downNanos = new HashMap<>();
     private final Set<Integer> seenUp = new HashSet<>();
     private Map<Integer, Load> loads = Map.of();
@@ -58,6 +59,7 @@ final class ClusterObserver {
                         : 0;
         observedAt = now;
         failures.observe(context.intent(), context.probe::isFenced, now);
+        copies.observe(context.intent(), context.probe, now);
         Set<Integer> members = context.probe.members().byNode().keySet();
         downNanos.keySet().retainAll(members);
         seenUp.retainAll(members);
@@ -158,7 +160,8 @@ final class ClusterObserver {
                 member.isDrained(),
                 member.preferredLeaderGroups(),
                 failures.failedGroups(node),
-                member.listeners().keySet());
+                member.listeners().keySet(),
+                copies.stalledGroups(node));
     }
 
     Set<Integer> deadNodes() {

@@ -2,6 +2,7 @@ package io.mainstay.kernel.controller;
 
 import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.placement.GroupState;
+import io.mainstay.kernel.placement.ReplicaReport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,4 +24,10 @@ public interface ClusterProbe {
 
     /// Whether a node reports that its replica of the group is fenced.
     boolean isFenced(int node, int group);
+
+    /// Returns null if the node is down, or has no replica of the group.
+    @Nullable ReplicaReport replica(int node, int group);
+
+    /// Returns the term of a replica's last entry; -1 unless it reports that it has no leader.
+    int lastTermWithoutLeader(int node, int group);
 }

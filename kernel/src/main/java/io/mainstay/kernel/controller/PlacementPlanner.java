@@ -302,7 +302,8 @@ final class PlacementPlanner {
     private boolean admitMoves(List<Group> repaired) {
         for (Group group : model.groups) {
             if (group.intent.moving() && group.intent.isActive() && group.hasQuorum()) {
-                model.members(group.intent.catchingUp())
+                model.members(group.intent.catchingUp()).stream()
+                        .filter(host -> !host.node.stalledGroups().contains(group.intent.id()))
                         .forEach(host -> incoming.merge(host, 1, Integer::sum));
             }
         }

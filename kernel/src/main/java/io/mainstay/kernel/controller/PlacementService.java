@@ -39,6 +39,7 @@ public final class PlacementService
     private final PlacementController controller;
     private final ReplicaReconciler replicas;
     private final MoveExecutor moves;
+    private final GroupRecovery recovery;
     private final GroupRequests requests;
     private final AssignedGroupRequests assignments;
     private volatile Set<Integer> deadNodes = Set.of();
@@ -58,6 +59,7 @@ public final class PlacementService
         this.controller = new PlacementController(context, observer, config.autoBalance());
         this.replicas = new ReplicaReconciler(context);
         this.moves = new MoveExecutor(context);
+        this.recovery = new GroupRecovery(context);
         this.requests = new GroupRequests(context);
         this.assignments = new AssignedGroupRequests(context, observer);
     }
@@ -98,6 +100,7 @@ public final class PlacementService
         assignments.tick();
         replicas.reconcile();
         moves.reconcile();
+        recovery.reconcile();
         controller.tick();
     }
 

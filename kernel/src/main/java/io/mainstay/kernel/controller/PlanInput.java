@@ -28,6 +28,7 @@ record PlanInput(
     /// @param pinnedGroups the groups that the operator wants this node to lead
     /// @param failedGroups the groups of which this node has recently failed to build a replica
     /// @param listeners the names of its client listeners
+    /// @param stalledGroups the groups whose new replica on this node receives nothing
     record Node(
             int id,
             String zone,
@@ -37,7 +38,8 @@ record PlanInput(
             boolean drained,
             Set<Integer> pinnedGroups,
             Set<Integer> failedGroups,
-            Set<String> listeners) {
+            Set<String> listeners,
+            Set<Integer> stalledGroups) {
         Node(
                 int id,
                 String zone,
@@ -46,7 +48,17 @@ record PlanInput(
                 long freeBytes,
                 boolean drained,
                 Set<Integer> pinnedGroups) {
-            this(id, zone, liveness, hosting, freeBytes, drained, pinnedGroups, Set.of(), Set.of());
+            this(
+                    id,
+                    zone,
+                    liveness,
+                    hosting,
+                    freeBytes,
+                    drained,
+                    pinnedGroups,
+                    Set.of(),
+                    Set.of(),
+                    Set.of());
         }
     }
 

@@ -23,7 +23,6 @@ import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -31,7 +30,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -50,8 +48,6 @@ import java.util.TreeMap;
 /// A crash between the steps leaves a node that waits forever for the old voters; running the
 /// procedure again completes it. Entries that only this replica had received become committed.
 public final class ForceNewCluster {
-
-    private static final int VOTERS_BYTES = 4 << 10;
 
     private final Platform platform;
     private final Journal journal;
@@ -227,16 +223,7 @@ public final class ForceNewCluster {
             // This replica has received nothing, so the group is bootstrapped at the next start.
             return;
         }
-        int term = log.lastFetchedEpoch() + 1;
-        VotersRecord voters = soleVoter.toVoterSet().toVotersRecord((short) 0);
-        log.appendAsLeader(
-                MemoryRecords.withVotersRecord(
-                        end,
-                        platform.clock().wallMs(),
-                        term,
-                        ByteBuffer.allocate(VOTERS_BYTES),
-                        voters),
-                term);
+        group.appendVoters(soleVoter, platform.clock().wallMs());
     }
 
     private long lastEntryTimeMs(GroupStorage group) throws IOException {

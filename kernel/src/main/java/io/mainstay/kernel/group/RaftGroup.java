@@ -104,6 +104,23 @@ public interface RaftGroup {
         return false;
     }
 
+    /// Whether this follower's log is behind because the disk was full. The state of a group that
+    /// every node reads locally stays current nevertheless, unless it [is outdated][#isOutdated].
+    default boolean isOutOfSpace() {
+        return false;
+    }
+
+    /// Whether a fault of this node keeps the views from advancing, while other nodes are reachable.
+    /// Clients should then read elsewhere. False in a network partition.
+    default boolean isOutdated() {
+        return false;
+    }
+
+    /// Returns the term of the last entry in the local log.
+    default int lastEntryTerm() {
+        return 0;
+    }
+
     /// Runs a task on the apply thread, after the entries applied so far and in call order. Use it
     /// for state that belongs to the apply thread but is not replicated. If the group is fenced or
     /// the node stops, `dropped` runs instead, on any thread.

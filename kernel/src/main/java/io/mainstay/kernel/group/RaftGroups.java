@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.engine.GroupRunner;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.HostedGroups;
 import io.mainstay.kernel.group.engine.QuorumAdmin;
+import io.mainstay.kernel.group.engine.QuorumLostException;
 import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.engine.RaftSchedulerPool;
 import io.mainstay.kernel.group.engine.ReplicaChanger;
@@ -236,7 +237,12 @@ public final class RaftGroups implements AutoCloseable {
         AtomicReference<String> readFailure = new AtomicReference<>();
         for (RaftGroup group : groups) {
             group.awaitReadable(
-                    caughtUp::countDown,
+                    () -> {
+                        if (group.isOutOfSpace()) {
+                            readFailure.set("the disk has no room for raft group " + group.name());
+                        }
+                        caughtUp.countDown();
+                    },
                     reason -> {
                         readFailure.set("raft group %s: %s".formatted(group.name(), reason));
                         caughtUp.countDown();
@@ -458,6 +464,14 @@ public final class RaftGroups implements AutoCloseable {
     /// caller ensures that it is no voter and does not become one.
     public CompletableFuture<Boolean> discardReplicas(Set<Integer> groups) {
         return changer.remove(groups, true);
+    }
+
+    /// Rebuilds a replica with itself as the only voter, which commits its whole log. The caller
+    /// ensures that no other replica can ever lead. Has no effect if the node stops first.
+    public void forceSoleVoter(int group) {
+        if (hosted.find(group) instanceof GroupRunner runner) {
+            runner.group().fence("its quorum", new QuorumLostException());
+        }
     }
 
     /// Returns the other nodes whose replicas keep up with a group that this node leads.

@@ -160,6 +160,10 @@ public interface Journal extends AutoCloseable {
         }
     }
 
+    /// Whether a follower can append entries of this size, and still leave room for the small records
+    /// that elections need. Any thread.
+    boolean hasRoomToReplicate(int bytes);
+
     /// Free disk space is below the watermark. Retry once space has been freed.
     final class JournalFullException extends RuntimeException {
         private static final long serialVersionUID = 1L;

@@ -52,6 +52,9 @@ public final class SegmentedJournal implements Journal {
     /// The page size of the operating system's page cache.
     private static final int PAGE_BYTES = 4096;
 
+    /// Followers leave the last possible segment's size divided by this unused.
+    private static final int RESERVED_SHARE = 32;
+
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
@@ -528,6 +531,15 @@ public final class SegmentedJournal implements Journal {
     @Override
     public boolean isFull() {
         return spares.isFull();
+    }
+
+    @Override
+    public boolean hasRoomToReplicate(int bytes) {
+        try {
+            return fits(bytes + segmentBytes / RESERVED_SHARE) || spares.canStartSegment();
+        } catch (IOException reportedByAppend) {
+            return true;
+        }
     }
 
     @Override

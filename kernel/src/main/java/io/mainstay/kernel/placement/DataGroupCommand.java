@@ -27,7 +27,8 @@ public sealed interface DataGroupCommand {
 
     int REQUEST_FACTOR = 3;
 
-    /// From a group's leader: records the present voters as the intent.
+    /// From a group's leader: records the present voters as the intent. From the controller: names
+    /// the replica from which a group without a majority continues.
     record Adopt(int group, long version, List<Integer> voters, int leader)
             implements DataGroupCommand {}
 

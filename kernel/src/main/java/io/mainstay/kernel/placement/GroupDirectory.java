@@ -171,6 +171,9 @@ public final class GroupDirectory implements ReplicaListener {
 
     /// Returns the report of this node.
     public HostReport localReport() {
+        Map<Integer, Integer> lastTerms = new TreeMap<>();
+        hosted.forEach((group, meter) -> lastTerms.put(group, meter.lastTermWithoutLeader()));
+        lastTerms.values().removeIf(term -> term < 0);
         return new HostReport(
                 freeBytes,
                 copiedBytes,
@@ -178,7 +181,8 @@ public final class GroupDirectory implements ReplicaListener {
                 hosted.entrySet().stream()
                         .filter(each -> each.getValue().isFenced())
                         .map(Map.Entry::getKey)
-                        .toList());
+                        .toList(),
+                lastTerms);
     }
 
     private boolean isLive(int node) {

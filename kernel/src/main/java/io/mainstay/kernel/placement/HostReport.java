@@ -2,11 +2,14 @@ package io.mainstay.kernel.placement;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.RaftGroup;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// The disk and the replicas of one node, as it reports them to the [GroupDirectory].
 ///
@@ -15,8 +18,26 @@ import java.util.List;
 ///     the node started
 /// @param replicas the hosted replicas of every kind of raft group
 /// @param fenced the groups whose replica is fenced
+/// @param lastTerms the term of the last entry, by id, of each data replica that has no leader
 public record HostReport(
-        long freeBytes, long copiedBytes, List<ReplicaReport> replicas, List<Integer> fenced) {
+        long freeBytes,
+        long copiedBytes,
+        List<ReplicaReport> replicas,
+        List<Integer> fenced,
+        Map<Integer, Integer> lastTerms) {
+    public HostReport(
+            long freeBytes, long copiedBytes, List<ReplicaReport> replicas, List<Integer> fenced) {
+        this(freeBytes, copiedBytes, replicas, fenced, Map.of());
+    }
+
+    /// Returns a replica's value in [#lastTerms], or -1.
+    public static int lastTermWithoutLeader(RaftGroup replica) {
+        return replica.info().isData()
+                        && !replica.hasLiveLeader()
+                        && replica.status().role() != RaftGroup.Role.FENCED
+                ? replica.lastEntryTerm()
+                : -1;
+    }
 
     /// Returns null if the node has no replica of the group.
     public @Nullable ReplicaReport replica(int group) {
@@ -42,6 +63,10 @@ public record HostReport(
         out.number(freeBytes).number(copiedBytes).number(replicas.size());
         replicas.forEach(replica -> replica.write(out));
         DataGroup.writeNumbers(out, fenced);
+        if (!lastTerms.isEmpty()) {
+            out.number(lastTerms.size());
+            new TreeMap<>(lastTerms).forEach((group, term) -> out.number(group).number(term));
+        }
     }
 
     /// Ignores fields that a later release appends.
@@ -52,7 +77,11 @@ public record HostReport(
         for (int left = in.count(11); left > 0; left--) {
             replicas.add(ReplicaReport.read(in));
         }
-        return new HostReport(
-                freeBytes, copiedBytes, List.copyOf(replicas), DataGroup.readNumbers(in));
+        List<Integer> fenced = DataGroup.readNumbers(in);
+        Map<Integer, Integer> lastTerms = new TreeMap<>();
+        for (int left = in.hasMore() ? in.count(2) : 0; left > 0; left--) {
+            lastTerms.put((int) in.number(), (int) in.number());
+        }
+        return new HostReport(freeBytes, copiedBytes, List.copyOf(replicas), fenced, lastTerms);
     }
 }

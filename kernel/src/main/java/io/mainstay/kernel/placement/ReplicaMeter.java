@@ -56,4 +56,8 @@ final class ReplicaMeter {
     boolean isFenced() {
         return replica.status().role() == RaftGroup.Role.FENCED;
     }
+
+    int lastTermWithoutLeader() {
+        return HostReport.lastTermWithoutLeader(replica);
+    }
 }

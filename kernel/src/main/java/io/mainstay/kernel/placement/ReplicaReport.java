@@ -29,7 +29,7 @@ public record ReplicaReport(
         long writeBytesPerSecond,
         List<ReplicaProgress> followers) {
 
-    static ReplicaReport of(RaftGroup replica, long writeBytesPerSecond) {
+    public static ReplicaReport of(RaftGroup replica, long writeBytesPerSecond) {
         RaftGroup.GroupStatus status = replica.status();
         // An observer starts no election, so it remembers a lost leader indefinitely.
         boolean knowsLeader =

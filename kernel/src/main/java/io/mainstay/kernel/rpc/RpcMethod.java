@@ -124,6 +124,7 @@ public record RpcMethod<Q, A>(
         public static final int GATEWAY_STATS = 237;
         public static final int NODE_USAGE = 238;
         public static final int OBJECT_STORE_PROBE = 239;
+        public static final int ACCEPT_DAMAGE = 240;
 
         private Numbers() {}
     }

@@ -121,10 +121,12 @@ public final class ServiceRuntime implements AutoCloseable {
     }
 
     /// Whether requests should use this local replica. A replica of a data group that is not a voter
-    /// is still catching up, or is about to be removed.
+    /// is still catching up, or is about to be removed. One with a full disk or a fault is behind.
     public boolean isServing(RaftGroup replica) {
         return !replica.info().isData()
                 || (!replica.isRemoved()
+                        && !replica.isOutOfSpace()
+                        && !replica.isOutdated()
                         && (replica.status().voters().contains(transport.self())
                                 || servesAsObserver()))
                 || transport.others().isEmpty();

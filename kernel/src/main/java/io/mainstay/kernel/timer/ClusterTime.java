@@ -28,6 +28,12 @@ public final class ClusterTime implements Clock {
     /// The age at which a peer's clock is unknown again.
     static final long SAMPLE_LIFETIME_MS = 5_000;
 
+    /// Raft groups slew a smaller difference, so their time does not go back.
+    private static final long STEP_MS = 30_000;
+
+    /// Exceeds the age of the stored time.
+    private static final long STORED_AGE_MS = 360_000;
+
     /// A peer's clock was in this range at uptime 0.
     private record Sample(long lowMs, long highMs, long retentionMs, long receivedMs) {}
 
@@ -47,9 +53,15 @@ public final class ClusterTime implements Clock {
     /// This time at uptime 0; valid if [#isTrusted].
     private volatile long offsetMs;
 
+    private volatile long rewoundMs;
+
+    /// The time at which the last run stored its state.
+    private final long lastRunMs;
+
     public ClusterTime(Clock machine, RetentionClock retention) {
         this.machine = machine;
         this.retention = retention;
+        this.lastRunMs = retention.state().timeMs() + retention.state().gapMs();
         this.startNanos = machine.nanoTime();
     }
 
@@ -105,11 +117,15 @@ public final class ClusterTime implements Clock {
             // With an even number of clocks the two can be reversed.
             long fromMs = Math.min(lowMs, highMs);
             long toMs = Math.max(lowMs, highMs);
+            long beforeMs = isTrusted ? offsetMs : lastRunMs - nowMs;
             offsetMs =
                     Math.clamp(
                             isTrusted ? offsetMs : firstOffsetMs(ownMs, fromMs, toMs, nowMs),
                             fromMs,
                             toMs);
+            if (beforeMs - offsetMs > STEP_MS) {
+                rewoundMs = rewoundMs + beforeMs - offsetMs + (isTrusted ? 0 : STORED_AGE_MS);
+            }
             isTrusted = true;
         }
         if (isTrusted) {
@@ -173,6 +189,16 @@ public final class ClusterTime implements Clock {
     @Override
     public long retentionMs() {
         return retention.timeMs(uptimeMs());
+    }
+
+    @Override
+    public long rewoundMs() {
+        return rewoundMs;
+    }
+
+    /// Adopts the [#rewoundMs] of the last run or of another node, if it is larger.
+    public synchronized void adoptRewound(long otherMs) {
+        rewoundMs = Math.max(rewoundMs, otherMs);
     }
 
     public RetentionClock retention() {

@@ -52,6 +52,13 @@ public final class RetentionClock {
         uptimeMs = nowUptimeMs;
     }
 
+    /// Ends the hold of the present gap, and returns whether there was one.
+    public synchronized boolean confirmGap() {
+        boolean hasGap = state.gapMs > 0;
+        state = new State(state.timeMs + state.gapMs, 0, 0);
+        return hasGap;
+    }
+
     synchronized long timeMs(long nowUptimeMs) {
         return state.timeMs == UNKNOWN ? UNKNOWN : state.timeMs + nowUptimeMs - uptimeMs;
     }
@@ -65,7 +72,7 @@ public final class RetentionClock {
         return state.gapMs == 0
                 ? Optional.empty()
                 : Optional.of(
-                        "The time advanced by %.1f hours at once, by a step of the clock or by downtime. For another %.1f hours, retention ignores that gap and no backup is pruned. If the clock is right, a start with clock.gap-hold-seconds=0 ends the wait"
+                        "The time advanced by %.1f hours at once, by a step of the clock or by downtime. For another %.1f hours, retention ignores that gap and no backup is pruned. If the clock is right, 'mainstay cluster confirm-time' ends the wait"
                                 .formatted(
                                         state.gapMs / HOUR_MS, (holdMs - state.heldMs) / HOUR_MS));
     }

@@ -53,7 +53,8 @@ class PlacementConstraintsTest {
                         false,
                         Set.of(),
                         failed,
-                        Set.of(listeners)));
+                        Set.of(listeners),
+                        Set.of()));
     }
 
     @Test

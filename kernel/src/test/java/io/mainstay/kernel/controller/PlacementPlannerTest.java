@@ -351,4 +351,32 @@ class PlacementPlannerTest {
                         .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
         assertThat(counts.values()).hasSize(1_000).allMatch(count -> count >= 99 && count <= 102);
     }
+
+    @Test
+    void stalledCopiesLeaveTheirSlotsToOtherGroups() {
+        PlannedCluster cluster = cluster(3).growTo(4, 1);
+        cluster.set(3, Liveness.DEAD, Hosting.ALLOWED);
+        cluster.plan().forEach(cluster::apply);
+        Set<Integer> copying =
+                cluster.on(4).stream()
+                        .filter(DataGroup::isActive)
+                        .map(DataGroup::id)
+                        .collect(Collectors.toSet());
+        assertThat(copying).hasSize(PlannedCluster.MAX_MOVES);
+        cluster.nodes.put(
+                4,
+                new Node(
+                        4,
+                        cluster.nodes.get(4).zone(),
+                        Liveness.UP,
+                        Hosting.ALLOWED,
+                        Long.MAX_VALUE,
+                        false,
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        copying));
+        cluster.plan().forEach(cluster::apply);
+        assertThat(cluster.on(4)).filteredOn(DataGroup::isActive).hasSize(8);
+    }
 }

@@ -116,6 +116,9 @@ public final class FaultMix {
     /// Mean time between two corruptions of a sealed segment of the first node.
     int bitRotMs;
 
+    /// Mean time between two periods in which a node has no room for the entries of its leaders.
+    int fullDiskMs;
+
     private FaultMix() {}
 
     /// Keeps the nodes at a format level without sealed segments.

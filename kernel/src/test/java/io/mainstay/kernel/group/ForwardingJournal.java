@@ -142,4 +142,9 @@ class ForwardingJournal implements Journal {
     public boolean hasReleasedSegments() {
         return journal.hasReleasedSegments();
     }
+
+    @Override
+    public boolean hasRoomToReplicate(int bytes) {
+        return journal.hasRoomToReplicate(bytes);
+    }
 }

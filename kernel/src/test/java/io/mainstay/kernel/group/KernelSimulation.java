@@ -27,6 +27,7 @@ public final class KernelSimulation {
     private static final long CONVERGENCE_TIMEOUT_NANOS = 60_000 * SimScheduler.MS;
 
     final SimScheduler scheduler = new SimScheduler();
+    final long seed;
     final int nodes;
 
     /// The bound of the group ids.
@@ -55,6 +56,7 @@ public final class KernelSimulation {
             SimWorkload workload,
             PlantedBug plant) {
         this.random = new SplittableRandom(seed);
+        this.seed = seed;
         this.nodes = nodes;
         this.groupCount = groupCount;
         this.replicaMoves = new ReplicaMoveScenario(this);
@@ -138,6 +140,11 @@ public final class KernelSimulation {
         scheduleFault(mix.throwMs, this::injectException);
         scheduleFault(mix.disconnectMs, network::dropConnections);
         scheduleFault(mix.votersMs, this::changeVoters);
+        scheduleFault(
+                mix.fullDiskMs,
+                () ->
+                        randomNode().fullUntil =
+                                scheduler.now() + random.nextInt(2_500) * SimScheduler.MS);
         scheduleFault(mix.bitRotMs, () -> node(1).segments.corruptOne(random));
         scheduleFault(
                 4_000,

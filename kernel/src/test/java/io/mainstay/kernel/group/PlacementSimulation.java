@@ -13,6 +13,8 @@ import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.kernel.placement.GroupState;
+import io.mainstay.kernel.placement.HostReport;
+import io.mainstay.kernel.placement.ReplicaReport;
 
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -487,6 +489,20 @@ final class PlacementSimulation implements SimWorkload {
         @Override
         public boolean isFenced(int node, int group) {
             return false;
+        }
+
+        @Override
+        public @Nullable ReplicaReport replica(int node, int group) {
+            return isUp(node) && simulation.node(node).hosts(group)
+                    ? ReplicaReport.of(simulation.node(node).group(group), 0)
+                    : null;
+        }
+
+        @Override
+        public int lastTermWithoutLeader(int node, int group) {
+            return replica(node, group) == null
+                    ? -1
+                    : HostReport.lastTermWithoutLeader(simulation.node(node).group(group));
         }
 
         @Override

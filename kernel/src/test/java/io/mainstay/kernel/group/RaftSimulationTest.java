@@ -29,6 +29,25 @@ class RaftSimulationTest {
     }
 
     @Test
+    void followersWithFullDisksServeCurrentStateAndLoseNothing() {
+        SimChecker.Counts total =
+                SimulationRunner.run(
+                        "kernel RaftSimulationTest#followersWithFullDisksServeCurrentStateAndLoseNothing",
+                        5,
+                        3,
+                        () ->
+                                FaultMix.allFaultsWith(
+                                        mix -> {
+                                            mix.fullDiskMs = 800;
+                                            mix.loss = 0.002;
+                                            mix.snapshotBytes = 8_000;
+                                        }),
+                        LedgerWorkload::new,
+                        PlantedBug.NONE);
+        assertThat(total.stepsAheadOfLog).isPositive();
+    }
+
+    @Test
     void votersWhoseDriversSyncLoseNothing() {
         SimulationRunner.run(
                 "kernel RaftSimulationTest#votersWhoseDriversSyncLoseNothing",

@@ -17,6 +17,7 @@ public final class SimChecker {
         long remembered;
         long unknown;
         long voterChanges;
+        long stepsAheadOfLog;
         long replicasAdded;
         long replicasRemoved;
         long submitted;
@@ -45,6 +46,7 @@ public final class SimChecker {
             remembered += other.remembered;
             unknown += other.unknown;
             voterChanges += other.voterChanges;
+            stepsAheadOfLog += other.stepsAheadOfLog;
             replicasAdded += other.replicasAdded;
             replicasRemoved += other.replicasRemoved;
             submitted += other.submitted;

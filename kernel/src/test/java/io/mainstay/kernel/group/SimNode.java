@@ -50,6 +50,10 @@ public final class SimNode {
     final int id;
     final SimDisk disk = new SimDisk(64L << 20);
     final SimScheduler.NodeClock clock;
+    final SimClusterTime time;
+
+    /// Until then, the journal has no room for the entries of a leader.
+    long fullUntil;
 
     /// The last published offset, by group.
     final long[] publishedOffsets;
@@ -96,6 +100,7 @@ public final class SimNode {
                 scheduler
                 .new NodeClock(
                         random.nextInt(-simulation.mix.clockSkewMs, simulation.mix.clockSkewMs));
+        this.time = new SimClusterTime(simulation, id, clock, simulation.seed);
         this.publishedOffsets = new long[simulation.groupCount];
         this.rebuildsSeen = new long[simulation.groupCount];
         this.payloadMachines = new PayloadMachine[simulation.groupCount];
@@ -137,9 +142,10 @@ public final class SimNode {
                                             && id > simulation.mix.bootstrapNodes))
                     .write(disk);
         }
+        time.onStarted();
         Platform platform =
                 new Platform(
-                        clock,
+                        time,
                         new SplittableRandom(random.nextLong()),
                         seen,
                         new EventThreads(incarnation));
@@ -154,8 +160,20 @@ public final class SimNode {
         SimHost host = new SimHost(this, platform, new SplittableRandom(random.nextLong()));
         journal =
                 plant.journal(
-                        SegmentedJournal.open(
-                                new JournalConfig(simulation.mix.segmentBytes, 0), platform));
+                        new ForwardingJournal(
+                                SegmentedJournal.open(
+                                        new JournalConfig(simulation.mix.segmentBytes, 0),
+                                        platform)) {
+                            @Override
+                            public boolean hasRoomToReplicate(int bytes) {
+                                return !isFull();
+                            }
+
+                            @Override
+                            public boolean isFull() {
+                                return scheduler.now() < fullUntil;
+                            }
+                        });
         groups =
                 RaftGroups.open(
                         config,
@@ -376,6 +394,9 @@ public final class SimNode {
             }
             simulation.checker.counts.rebuilds += group.rebuilds() - rebuildsSeen[group.id()];
             rebuildsSeen[group.id()] = group.rebuilds();
+            if (group.status().appliedOffset() >= group.log().endOffset().offset()) {
+                simulation.checker.counts.stepsAheadOfLog++;
+            }
             var quorum = EngineAccess.quorum(engine.client());
             if (quorum.isLeader()) {
                 simulation.checker.onLeader(id, group.id(), quorum.epoch());

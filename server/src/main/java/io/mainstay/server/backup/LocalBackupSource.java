@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.engine.LogMarker;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.segment.SealedSegment;
+import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.RecordType;
@@ -88,8 +89,13 @@ final class LocalBackupSource implements BackupSource {
 
     /// Starts the repair. Otherwise every backup would fail until the scrub reaches the segment.
     private void onCorrupt(int group, SealedSegment segment, String error) throws IOException {
-        segments.stores().open(group).scrub(segment, 0, Long.MAX_VALUE);
-        throw new IOException(error + ". Retry once 'mainstay status' no longer reports it");
+        SegmentStore store = segments.stores().open(group);
+        store.scrub(segment, 0, Long.MAX_VALUE);
+        if (!store.transferDamage().isAccepted()) {
+            throw new IOException(
+                    "%s. Retry once 'mainstay status' no longer reports it, or after 'mainstay cluster accept-damage %d'"
+                            .formatted(error, group));
+        }
     }
 
     private void onFilesCopied(IntPredicate copied, Map<Integer, Long> ends) throws IOException {

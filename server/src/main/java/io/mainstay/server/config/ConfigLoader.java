@@ -3,6 +3,7 @@ package io.mainstay.server.config;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsSettings;
@@ -198,6 +199,15 @@ public final class ConfigLoader {
             if (value.text().isBlank()) {
                 problems.add(new ConfigProblem(key, value.origin(), key + " must not be empty"));
             }
+        }
+        Value advertised = all.value(AdvertisedAddress.NODE_HOST.key());
+        if (!advertised.text().isEmpty() && AdvertisedAddress.ofNode(all) == null) {
+            problems.add(
+                    new ConfigProblem(
+                            advertised.setting().key(),
+                            advertised.origin(),
+                            "advertised-host is \"%s\", allowed: a host name or address, without a port"
+                                    .formatted(advertised.text())));
         }
         validateCollector(all.value("traces.otlp-endpoint"));
         TlsSettings.check(all).forEach(problem -> report(all, problem));

@@ -5,6 +5,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.web.WebServerConfig;
@@ -208,7 +209,8 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "bind",
                         "127.0.0.1",
-                        "Address that the listeners bind to; any address other than loopback requires users."));
+                        "Address that the listeners bind to; any address other than loopback requires users. 0.0.0.0 is every IPv4 address, and :: every address."));
+        to.add(AdvertisedAddress.NODE_HOST);
         to.add(
                 Setting.of(
                         Type.PATH,

@@ -53,6 +53,17 @@ record DataLoss(List<String> messages) {
         return messages;
     }
 
+    /// Adds the data groups that have no quorum without the node.
+    DataLoss withMajoritiesOf(List<Integer> groups) {
+        List<String> all = new ArrayList<>(messages);
+        if (!groups.isEmpty()) {
+            all.add(
+                    "These data groups have no quorum: %s. Once half of a group's voters are removed, it continues from its most recent replica, and loses the writes that only those nodes had."
+                            .formatted(GroupContents.abbreviate(groups)));
+        }
+        return new DataLoss(all);
+    }
+
     boolean isAny() {
         return !messages.isEmpty();
     }

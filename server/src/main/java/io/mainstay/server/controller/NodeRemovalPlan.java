@@ -81,7 +81,8 @@ public record NodeRemovalPlan(
         if (now.names().size() == 1) {
             return rejected("%s is the only node.".formatted(name));
         }
-        if (!now.canStop(node)) {
+        List<Integer> halted = now.dataGroupsHaltedBy(node);
+        if (!now.canStop(node) && halted.isEmpty()) {
             return rejected(
                     "Without %s the cluster would lose its quorum, since %s."
                             .formatted(name, now.messages().quorumLossReason(node)));
@@ -102,7 +103,7 @@ public record NodeRemovalPlan(
         if (now.isPlacedPerGroup() && now.hasDataReplicas(node)) {
             steps.add("Its data groups lack a replica until another node has rebuilt it.");
         }
-        DataLoss loss = DataLoss.withoutMoves(now, node, contents);
+        DataLoss loss = DataLoss.withoutMoves(now, node, contents).withMajoritiesOf(halted);
         steps.addAll(loss.messages());
         steps.add(describeExit(now, node));
         return new NodeRemovalPlan("", loss, false, steps);

@@ -43,6 +43,20 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
                                         .allMatch(node -> snapshot.isPlacedElsewhere(node, group)));
     }
 
+    /// Returns the data groups without a quorum in which a node that is down may vote. Empty if the
+    /// node responds, or if the cluster itself needs it.
+    List<Integer> dataGroupsHaltedBy(int node) {
+        if (snapshot.reports().containsKey(node)
+                || !snapshot.isPlacedPerGroup()
+                || nonDataFaultTolerance() < 0) {
+            return List.of();
+        }
+        return haltedGroups().stream()
+                .filter(group -> snapshot.mayVote(node, group))
+                .map(RaftGroupReport::id)
+                .toList();
+    }
+
     /// The voters that are low on disk and that a majority would need without `node`. The groups
     /// would continue, but only until those disks are full.
     List<Integer> neededLowDisks(int node) {

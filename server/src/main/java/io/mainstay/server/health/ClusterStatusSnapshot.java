@@ -327,6 +327,11 @@ public record ClusterStatusSnapshot(
         return names.size() > 1 && new ClusterQuorum(this).canStop(Set.of(node));
     }
 
+    /// See [ClusterQuorum#dataGroupsHaltedBy].
+    public List<Integer> dataGroupsHaltedBy(int node) {
+        return new ClusterQuorum(this).dataGroupsHaltedBy(node);
+    }
+
     public ClusterStatusMessages messages() {
         return new ClusterStatusMessages(this);
     }

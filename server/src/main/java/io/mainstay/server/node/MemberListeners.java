@@ -6,6 +6,8 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +21,13 @@ final class MemberListeners implements ClusterListeners {
     private final int self;
     private final Map<String, String> advertised = new ConcurrentHashMap<>();
 
-    MemberListeners(ClusterManager cluster, int self) {
+    private final String bind;
+    private final @Nullable String host;
+
+    /// @param host replaces `bind` and wildcards in the published addresses
+    MemberListeners(ClusterManager cluster, int self, String bind, @Nullable String host) {
+        this.bind = bind;
+        this.host = host;
         this.cluster = cluster;
         this.self = self;
     }
@@ -39,7 +47,7 @@ final class MemberListeners implements ClusterListeners {
                         new Listener(
                                 member.node(),
                                 parse(AdvertisedAddress.of(url, member.address())),
-                                member.node() == self || cluster.isReachable(member.node())));
+                                member.node() == self || cluster.isServing(member.node())));
             }
         }
         return listeners;
@@ -60,7 +68,18 @@ final class MemberListeners implements ClusterListeners {
     /// Returns the URLs for this node's membership record.
     Map<String, String> published(Map<String, String> bound) {
         Map<String, String> urls = new LinkedHashMap<>(bound);
-        urls.replaceAll(advertised::getOrDefault);
+        urls.replaceAll((id, url) -> advertised.getOrDefault(id, withHost(id, url)));
         return urls;
+    }
+
+    private String withHost(String id, String url) {
+        if (host == null) {
+            return url;
+        }
+        InetSocketAddress bound = parse(AdvertisedAddress.of(url, bind + ":0"));
+        return bound.getHostString().equals(bind.replace("[", "").replace("]", ""))
+                ? new Endpoint(id, url.substring(0, url.indexOf("://")), host, bound.getPort())
+                        .url()
+                : url;
     }
 }

@@ -6,6 +6,7 @@ import io.mainstay.kernel.controller.ClusterProbe;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.placement.HostReport;
+import io.mainstay.kernel.placement.ReplicaReport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,5 +48,17 @@ record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long w
     public boolean isFenced(int node, int group) {
         HostReport report = directory.node(node);
         return report != null && report.fenced().contains(group);
+    }
+
+    @Override
+    public @Nullable ReplicaReport replica(int node, int group) {
+        HostReport report = directory.node(node);
+        return report == null ? null : report.replica(group);
+    }
+
+    @Override
+    public int lastTermWithoutLeader(int node, int group) {
+        HostReport report = directory.node(node);
+        return report == null ? -1 : report.lastTerms().getOrDefault(group, -1);
     }
 }

@@ -8,6 +8,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.outbound.OutboundPolicy;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.ClusterListeners;
 import io.mainstay.head.base.Endpoint;
@@ -51,6 +52,7 @@ import io.mainstay.server.command.StartedNode;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
+import io.mainstay.server.controller.FaultConfirmations;
 import io.mainstay.server.controller.LocalReplicaManager;
 import io.mainstay.server.controller.ReplacementReconciler;
 import io.mainstay.server.health.ClockSkewMonitor;
@@ -138,7 +140,13 @@ public final class ServerNode implements StartedNode {
                     services.get(AccessControl.class),
                     core.platform());
             progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
-            MemberListeners listeners = new MemberListeners(core.cluster(), core.groups().nodeId());
+            AdvertisedAddress advertised = AdvertisedAddress.ofNode(config.values());
+            MemberListeners listeners =
+                    new MemberListeners(
+                            core.cluster(),
+                            core.groups().nodeId(),
+                            config.bind(),
+                            advertised == null ? null : advertised.host());
             services.register(ClusterListeners.class, listeners);
             node.startHeads(config, core, tracing);
             core.domains().forEach(Domain::onListening);
@@ -189,6 +197,13 @@ public final class ServerNode implements StartedNode {
         parts.add(metrics);
         SegmentMonitor.register(
                 core.groups().segments()::stats, metrics, core.services().get(HealthChecks.class));
+        core.services()
+                .get(HealthChecks.class)
+                .addNodeCheck(
+                        "copy-blocked",
+                        "Corrupt messages keep a raft group from being copied to another node",
+                        "Start the group's other replicas, delete the messages, or run 'mainstay cluster accept-damage GROUP'.",
+                        core.groups().segments()::blockedTransfers);
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
         core.services().get(TieredStorage.class).registerMetrics(metrics);
         if (tracing != null) {
@@ -197,9 +212,9 @@ public final class ServerNode implements StartedNode {
         FeatureEventLoops httpLoops =
                 new FeatureEventLoops(
                         () ->
-                                tracing == null
-                                        ? HttpEventLoops.start()
-                                        : HttpEventLoops.start(tracing.requestTracer()));
+                                HttpEventLoops.start(
+                                        config.bind(),
+                                        tracing == null ? null : tracing.requestTracer()));
         parts.add(httpLoops);
         ResourceAlarm alarm =
                 new ResourceAlarm(
@@ -388,6 +403,12 @@ public final class ServerNode implements StartedNode {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
         GroupContents contents = GroupContents.of(services);
+        services.register(
+                ClusterAdmin.Confirmations.class,
+                new FaultConfirmations(
+                        services.get(PeerRpc.class),
+                        core.groups().segments(),
+                        services.get(ClockKeeper.class).time().retention()));
         services.register(
                 ClusterAdmin.class,
                 new ClusterAdminService(

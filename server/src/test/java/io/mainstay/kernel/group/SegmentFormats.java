@@ -94,7 +94,14 @@ public final class SegmentFormats {
         Payload payload = response.payload;
         LivePayload live =
                 new LivePayload(payload.address, payload.bytes.remaining(), response.storageClass);
-        return new SegmentTransfer.Selection(List.of(live), response.end, false, payload)
+        return new SegmentTransfer.Selection(
+                        List.of(live),
+                        response.end,
+                        false,
+                        payload,
+                        cause -> {
+                            throw cause;
+                        })
                 .read(1 << 20);
     }
 

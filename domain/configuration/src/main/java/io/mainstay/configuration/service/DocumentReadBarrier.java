@@ -25,6 +25,7 @@ final class DocumentReadBarrier {
         CURRENT,
         /// The local view was current at some time since the node started.
         STALE,
+        /// The node has not caught up since it started, or is behind nodes that it can reach.
         NOT_CAUGHT_UP
     }
 
@@ -53,6 +54,9 @@ final class DocumentReadBarrier {
         }
         if (isStandalone()) {
             return Freshness.CURRENT;
+        }
+        if (group.isOutdated()) {
+            return Freshness.NOT_CAUGHT_UP;
         }
         return lastSucceeded || group.hasLiveLeader() ? null : Freshness.STALE;
     }
@@ -93,7 +97,8 @@ final class DocumentReadBarrier {
             hasCaughtUp = true;
             done.accept(Freshness.CURRENT);
         } else {
-            done.accept(hasCaughtUp ? Freshness.STALE : Freshness.NOT_CAUGHT_UP);
+            done.accept(
+                    hasCaughtUp && !group.isOutdated() ? Freshness.STALE : Freshness.NOT_CAUGHT_UP);
         }
     }
 }

@@ -138,7 +138,7 @@ final class DocumentService implements Documents {
             case STALE -> ready.accept(machine.view().unconfirmed());
             case NOT_CAUGHT_UP ->
                     unavailable.accept(
-                            "Documents are unavailable: this node has not caught up since it started; retry, or use another node");
+                            "Documents are unavailable: this node has not caught up with its cluster; retry, or use another node");
         }
     }
 

@@ -59,6 +59,11 @@ public interface ServiceRegistry {
     /// Returns the namespaces that have services, sorted.
     List<String> namespaces();
 
+    /// Whether a fault of this node keeps its views from advancing, while other nodes are reachable.
+    default boolean isOutdated() {
+        return false;
+    }
+
     Optional<RegisteredInstance> instance(InstanceKey key);
 
     /// Fetches the leases of one service, by instance id, from the leader of its raft group.

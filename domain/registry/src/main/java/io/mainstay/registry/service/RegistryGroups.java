@@ -54,6 +54,10 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
                                                 <= MAX_LAG_ENTRIES);
     }
 
+    boolean isOutdated() {
+        return all().stream().anyMatch(RaftGroup::isOutdated);
+    }
+
     /// Like [#leaders], but also returns -1 if this node has lost contact with the leader.
     Map<Integer, Integer> reachableLeaders() {
         Map<Integer, Integer> leaders = new TreeMap<>();

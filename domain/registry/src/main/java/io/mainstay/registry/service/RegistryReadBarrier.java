@@ -81,8 +81,9 @@ public final class RegistryReadBarrier {
     }
 
     /// Returns the Unix time of the service's raft group, on which all nodes agree within milliseconds.
+    /// It does not follow a step back, since clients ignore a list that seems older than theirs.
     public long timeMs(ServiceName name) {
-        return groupOf(name).timeMs();
+        return groupOf(name).timeMs() + clock.rewoundMs();
     }
 
     private RaftGroup groupOf(ServiceName name) {

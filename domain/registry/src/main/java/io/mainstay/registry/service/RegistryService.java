@@ -587,6 +587,11 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
+    public boolean isOutdated() {
+        return groups.isOutdated();
+    }
+
+    @Override
     public List<String> namespaces() {
         return views.namespaces();
     }

@@ -20,6 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// a time (under the lock of [NamespaceViewPublisher]), and slots below a view's end are never
 /// overwritten.
 final class RecentChangeLog {
+    /// A change that is further ahead was made before a step back of the clock.
+    private static final long MAX_AHEAD_MS = 600_000;
+
     private static final int INITIAL_CAPACITY = 64;
 
     /// The log is compacted when the entries since the last compaction exceed this size, and that
@@ -81,7 +84,9 @@ final class RecentChangeLog {
     /// Drops the changes before `nowMs` minus the window. Returns whether there were any.
     boolean prune(long nowMs) {
         int before = start;
-        while (start < end && log[start].atMs() < nowMs - windowMs) {
+        while (start < end
+                && (log[start].atMs() < nowMs - windowMs
+                        || log[start].atMs() > nowMs + MAX_AHEAD_MS)) {
             start++;
         }
         if (start == end && start > 0) {

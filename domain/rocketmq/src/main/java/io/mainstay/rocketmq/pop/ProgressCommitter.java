@@ -97,7 +97,9 @@ final class ProgressCommitter {
                                 commits.put(
                                         cursor.key(), new Commit(offsetOf(cursor), store.nowMs()));
                             }
-                            long unusedMs = store.clock().wallMs() - cursor.changedMs();
+                            long unusedMs =
+                                    Math.min(store.clock().wallMs(), store.clock().retentionMs())
+                                            - cursor.changedMs();
                             return dropIf(
                                     isSet
                                             && unusedMs

@@ -52,7 +52,7 @@ record CoordinatorAssembly(
 
     /// The components that Mainstay supplies.
     record Parts(
-            Time time,
+            PlatformTime time,
             Timer timer,
             CoordinatorEventProcessor events,
             PartitionWriter writer,
@@ -63,7 +63,8 @@ record CoordinatorAssembly(
     /// @param keepsWriteBuffers whether each partition keeps its write buffer between batches
     static CoordinatorAssembly of(int partitions, boolean keepsWriteBuffers, Parts parts) {
         GroupCoordinatorConfig config =
-                GroupCoordinatorConfig.fromProps(
+                new HeldRetentionConfig(
+                        parts.time().clock(),
                         Map.of(
                                 GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
                                 partitions,

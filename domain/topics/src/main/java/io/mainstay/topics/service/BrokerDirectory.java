@@ -34,7 +34,7 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
                 .forEach(
                         (node, member) -> {
                             String url = member.clients().get(head);
-                            if (node != self && url != null && joined.get().isReachable(node)) {
+                            if (node != self && url != null && joined.get().isServing(node)) {
                                 found.put(node, AdvertisedAddress.of(url, member.address()));
                             }
                         });

@@ -180,7 +180,9 @@ final class TransactionService {
     void start(ServiceRuntime runtime, PeerRpc rpc, NamespaceQuota.Lookup quotas) {
         quota = quotas.of("transactions");
         jobs.setQuota(quotas.of("jobs"));
-        idGenerator = new SnowflakeIds(platform.clock()::wallMs, rpc.transport().self());
+        SnowflakeIds ids =
+                new SnowflakeIds(platform.clock()::wallMs, rpc.transport().self(), platform.disk());
+        idGenerator = ids;
         scanThread = new WorkerPool(platform.threads(), "mainstay-tx-scans", 1);
         clientRelay = new PeerClientRelay(rpc, this::isFinalized);
         waiters.start(runtime.leaderCalls());
@@ -192,6 +194,7 @@ final class TransactionService {
                         statsCache.poll(runtime.leaderCalls());
                     }
                     runScan(statsCache::refresh);
+                    runScan(ids::reserve);
                 });
         runtime.every(TICK_INTERVAL, this::tick);
         runtime.every(PURGE_INTERVAL, this::purgeEnded);

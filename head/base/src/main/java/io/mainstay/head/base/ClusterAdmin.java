@@ -109,4 +109,13 @@ public interface ClusterAdmin {
     ///
     /// @param node the node's name or id
     CompletionStage<NodeNumberJson> cancelReplicaMove(String node);
+
+    /// The decisions that a node leaves to an operator, because they may destroy data.
+    interface Confirmations {
+        /// Confirms that a gap in time is real, so that retention and the pruning of backups follow it.
+        CompletionStage<?> confirmTime();
+
+        /// Lets a raft group be copied to other nodes although some of its messages are corrupt.
+        CompletionStage<?> acceptDamage(int group);
+    }
 }

@@ -159,6 +159,8 @@ public final class ConfigCall {
         if (isOpen()) {
             request.response()
                     .putHeader("Content-Type", response.contentType())
+                    // A browser would run the scripts in an XML document.
+                    .putHeader("Content-Security-Policy", "sandbox")
                     .putHeader("Cache-Control", "no-store")
                     .putHeader("X-Content-Type-Options", "nosniff");
             HttpResponses.end(request, Buffer.buffer(response.body()));

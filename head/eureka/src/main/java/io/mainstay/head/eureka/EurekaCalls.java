@@ -92,6 +92,13 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             throws InvalidEurekaInputException {
         HttpMethod method = request.method();
         boolean get = method == HttpMethod.GET;
+        if (get && inbound.isOutdated()) {
+            EurekaResponses.sendError(
+                    request,
+                    503,
+                    "The registry is unavailable: this node has fallen behind its cluster; use another node");
+            return;
+        }
         switch (path.resource()) {
             case INSTANCE -> dispatchInstance(request, method, key(path));
             case APPS -> {

@@ -69,6 +69,11 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     }
 
     @Override
+    public boolean isOutdated() {
+        return registry.isOutdated();
+    }
+
+    @Override
     public List<String> namespaces() {
         return registry.namespaces();
     }

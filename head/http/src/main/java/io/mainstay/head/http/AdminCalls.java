@@ -115,7 +115,9 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     }
 
     private static boolean isProbe(List<String> parts) {
-        return parts.equals(List.of("livez")) || parts.equals(List.of("readyz"));
+        return parts.equals(List.of("livez"))
+                || parts.equals(List.of("readyz"))
+                || parts.equals(List.of("may-stop"));
     }
 
     private void authenticate(

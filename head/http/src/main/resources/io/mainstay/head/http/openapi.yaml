@@ -77,6 +77,29 @@ paths:
         "503":
           description: The node is not ready yet, or is no longer ready.
           content: { text/plain: { schema: { type: string } } }
+  /may-stop:
+    get:
+      tags: [node]
+      operationId: awaitMayStop
+      summary: Reports whether this node can stop without an outage, for a preStop hook. Needs no credentials.
+      security: []
+      parameters:
+        - name: delay
+          in: query
+          description: Seconds before the first check.
+          schema: { type: integer, minimum: 0, maximum: 3600, default: 0 }
+        - name: wait
+          in: query
+          description: How often to repeat the check, a second apart, while the node may not stop.
+          schema: { type: integer, minimum: 0, maximum: 3600, default: 0 }
+      responses:
+        "200":
+          description: The cluster stays available without this node, or it is the only node.
+          content: { text/plain: { schema: { type: string } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "503":
+          description: The node may not stop.
+          content: { text/plain: { schema: { type: string } } }
   /metrics:
     get:
       tags: [node]
@@ -236,6 +259,39 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/cluster/confirm-time:
+    post:
+      tags: [cluster]
+      operationId: confirmTime
+      summary: Confirms that a gap in time is real, so that retention and the pruning of backups follow it. Rejected if there is no gap. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Retention follows the clock again.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/cluster/groups/{group}/accept-damage:
+    parameters:
+      - name: group
+        in: path
+        required: true
+        description: The number of the raft group.
+        schema: { type: integer }
+    post:
+      tags: [cluster]
+      operationId: acceptDamage
+      summary: Lets a raft group be copied to other nodes although some of its messages are corrupt on every reachable replica. Requires the ADMIN role.
+      responses:
+        "200":
+          description: The nodes with a replica have accepted the damage until they restart.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/cluster/authority:
     post:

@@ -77,7 +77,7 @@ final class ListenerSettings {
                         Type.TEXT,
                         ADVERTISED_HOST,
                         "",
-                        "Host name or address that Kafka clients use to reach this node; use host:port if their port differs too. If empty, the address that the client connected to."),
+                        "Host name or address that Kafka clients use to reach this node; use host:port if their port differs too. If empty, advertised-host, or the address that the client connected to."),
                 list(
                         LISTENERS,
                         "Named Kafka listeners in addition to the two default ports, each as NAME://host:port. Without a host, a listener binds to the address in the bind setting."),
@@ -146,7 +146,9 @@ final class ListenerSettings {
                             port.id(),
                             bind,
                             port.port(values),
-                            address == null ? AdvertisedAddress.parse(defaultHost) : address,
+                            address == null
+                                    ? AdvertisedAddress.of(values, ADVERTISED_HOST)
+                                    : address,
                             tls,
                             Authentication.NODE_DEFAULT));
         }

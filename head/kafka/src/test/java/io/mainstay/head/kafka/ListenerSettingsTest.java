@@ -31,6 +31,7 @@ class ListenerSettingsTest {
         settings.addAll(KafkaHeadFactory.TLS.settings());
         settings.add(Setting.of(Setting.Type.PATH, "tls.certificate", "", ""));
         settings.add(TlsSettings.REQUIRED);
+        settings.add(AdvertisedAddress.NODE_HOST);
         Map<String, String> values = new HashMap<>();
         for (String one : given) {
             values.put(one.substring(0, one.indexOf('=')), one.substring(one.indexOf('=') + 1));

@@ -168,7 +168,7 @@ public final class RedisHeadFactory implements HeadFactory {
             throws PortUnavailableException {
         SettingValues values = context.settings();
         String scheme = PORT.acceptsPlaintext(values) ? "redis" : "rediss";
-        AdvertisedAddress advertised = AdvertisedAddress.parse(values.text(ADVERTISED_HOST));
+        AdvertisedAddress advertised = AdvertisedAddress.of(values, ADVERTISED_HOST);
         Endpoint main =
                 server.listen(
                         TcpPort.of(context, PORT, scheme), () -> new RedisConnection(head, false));

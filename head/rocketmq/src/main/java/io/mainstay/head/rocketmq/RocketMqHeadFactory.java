@@ -101,7 +101,7 @@ public final class RocketMqHeadFactory implements HeadFactory {
         RouteTable routeTable =
                 new RouteTable(
                         broker,
-                        AdvertisedAddress.parse(values.text(ADVERTISED_HOST.key())),
+                        AdvertisedAddress.of(values, ADVERTISED_HOST.key()),
                         values.isOn(DIRECT_IN_SUBNET.key()));
         RemotingRoutes routes = new RemotingRoutes();
         MqAdminRoutes.addTo(routes, context.services().get(BrokerAdmin.class), routeTable);

@@ -6,6 +6,7 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.head.base.BindAddress;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -25,6 +26,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -202,14 +205,18 @@ public final class GrpcServer implements Head {
 
     private Server build(
             InetSocketAddress address, @Nullable SslContext tls, boolean isTlsOptional) {
+        SocketProtocolFamily family =
+                BindAddress.isIpv4(address.getHostString()) ? SocketProtocolFamily.INET : null;
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(address)
                         .bossEventLoopGroup(loops)
                         .workerEventLoopGroup(loops)
-                        .channelType(
-                                Epoll.isAvailable()
-                                        ? EpollServerSocketChannel.class
-                                        : NioServerSocketChannel.class)
+                        .channelFactory(
+                                () ->
+                                        Epoll.isAvailable()
+                                                ? new EpollServerSocketChannel(family)
+                                                : new NioServerSocketChannel(
+                                                        SelectorProvider.provider(), family))
                         .directExecutor()
                         .protocolNegotiator(
                                 GrpcConnectionGuard.negotiator(budget, traffic, tls, isTlsOptional))

@@ -5,6 +5,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.AddressAnnouncer;
+import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -24,9 +25,10 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /// Starts the listener for Seata's protocol.
@@ -127,10 +129,15 @@ public final class SeataHeadFactory implements HeadFactory {
             return stops;
         }
         String cluster = context.settings().text(SeataSettings.REGISTRY_CLUSTER);
+        // The node's host is not used in xids, for which it may be too long.
+        AdvertisedAddress node = AdvertisedAddress.ofNode(context.settings());
         SeataAddress address =
-                advertised == null
-                        ? SeataAddress.of(reachableAddress(endpoint.host()), endpoint.port())
-                        : advertised.withDefaultPort(endpoint.port());
+                advertised != null
+                        ? advertised.withDefaultPort(endpoint.port())
+                        : node != null
+                                ? new SeataAddress(node.host(), endpoint.port())
+                                : SeataAddress.of(
+                                        reachableAddress(endpoint.host()), endpoint.port());
         List<AddressAnnouncer> announcers = new ArrayList<>();
         if (types.contains(SeataSettings.EUREKA)) {
             announcers.add(
@@ -162,23 +169,29 @@ public final class SeataHeadFactory implements HeadFactory {
         return stops;
     }
 
-    /// Returns the bound address, or for a wildcard the first IPv4 address of a network interface.
+    /// Returns the bound address, or for a wildcard the first address of a network interface, IPv4 before IPv6.
     private static InetAddress reachableAddress(String boundHost) throws IOException {
         InetAddress bound = InetAddress.getByName(boundHost);
         if (!bound.isAnyLocalAddress()) {
             return bound;
         }
-        for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-            for (InetAddress address : Collections.list(each.getInetAddresses())) {
-                if (each.isUp()
-                        && address instanceof Inet4Address
-                        && !address.isLoopbackAddress()
-                        && !address.isLinkLocalAddress()) {
-                    return address;
-                }
-            }
+        return NetworkInterface.networkInterfaces()
+                .filter(SeataHeadFactory::isUp)
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .filter(
+                        address ->
+                                address instanceof Inet4Address || !(bound instanceof Inet4Address))
+                .min(Comparator.comparing(address -> !(address instanceof Inet4Address)))
+                .orElse(InetAddress.getLoopbackAddress());
+    }
+
+    private static boolean isUp(NetworkInterface candidate) {
+        try {
+            return candidate.isUp();
+        } catch (SocketException gone) {
+            return false;
         }
-        return InetAddress.getLoopbackAddress();
     }
 
     private record Running(

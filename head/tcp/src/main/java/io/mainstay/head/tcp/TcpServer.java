@@ -1,5 +1,6 @@
 package io.mainstay.head.tcp;
 
+import io.mainstay.head.base.BindAddress;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.RenewingKeyManager;
@@ -10,6 +11,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,6 +26,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -48,6 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -158,12 +162,17 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             @Nullable Function<ByteBufAllocator, ChannelHandler> tls,
             Supplier<C> connectionFactory)
             throws PortUnavailableException {
-        Class<? extends ServerChannel> type =
-                epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        SocketProtocolFamily family =
+                BindAddress.isIpv4(port.host()) ? SocketProtocolFamily.INET : null;
+        ChannelFactory<ServerChannel> channels =
+                () ->
+                        epoll
+                                ? new EpollServerSocketChannel(family)
+                                : new NioServerSocketChannel(SelectorProvider.provider(), family);
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(loops)
-                        .channel(type)
+                        .channelFactory(channels)
                         .handler(new AcceptThrottle())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)

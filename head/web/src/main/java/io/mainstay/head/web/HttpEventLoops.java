@@ -6,6 +6,8 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.metrics.MetricsOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 
+import org.jspecify.annotations.Nullable;
+
 /// Creates the event loops for the HTTP listeners of one feature.
 public final class HttpEventLoops {
 
@@ -18,14 +20,18 @@ public final class HttpEventLoops {
         return start(defaultLoopCount());
     }
 
-    /// Like [#start()], with a listener that is notified when a request begins, is routed and ends.
-    public static Vertx start(VertxMetricsFactory metrics) {
+    /// Like [#start()], for the listeners of a node.
+    ///
+    /// @param bind the address of all listeners on these loops
+    /// @param metrics is notified when a request begins, is routed and ends
+    public static Vertx start(String bind, @Nullable VertxMetricsFactory metrics) {
         return Vertx.builder()
                 .with(
                         options(defaultLoopCount())
-                                .setMetricsOptions(new MetricsOptions().setEnabled(true)))
+                                .setMetricsOptions(
+                                        new MetricsOptions().setEnabled(metrics != null)))
                 .withMetrics(metrics)
-                .withTransport(new ThrottledTransport())
+                .withTransport(new ThrottledTransport(bind))
                 .build();
     }
 
@@ -35,7 +41,10 @@ public final class HttpEventLoops {
 
     /// Starts the given number of event loops.
     public static Vertx start(int loops) {
-        return Vertx.builder().with(options(loops)).withTransport(new ThrottledTransport()).build();
+        return Vertx.builder()
+                .with(options(loops))
+                .withTransport(new ThrottledTransport(""))
+                .build();
     }
 
     private static VertxOptions options(int loops) {

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.BatchRef;
+import io.mainstay.kernel.group.log.CommittedBatches;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
@@ -46,7 +47,8 @@ import java.util.Map;
 ///
 /// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
 /// of the disk. The exception is [io.mainstay.kernel.group.Durability#LEADER_MEMORY] on a sole
-/// voter: such an entry is applied unsynced unless an earlier entry waits for a sync.
+/// voter: such an entry is applied unsynced unless an earlier entry waits for a sync. Another is a
+/// follower with a full disk, see [RemoteLogTail].
 public final class GroupApplier implements RelocationSource, SealingSource, SnapshotSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
@@ -82,6 +84,10 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     /// The offset of the entry that is being applied.
     private long applyingOffset;
 
+    /// The entries from this offset up to the next to apply came from the [RemoteLogTail]; -1 if the
+    /// log has them all.
+    private long aheadFrom = -1;
+
     /// Set once this applier has seen that the group is fenced. It no longer touches the group's
     /// state.
     private volatile boolean stopped;
@@ -103,7 +109,8 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         this.snapshots = snapshots;
         this.payloads = payloads;
         this.largeCommandReader =
-                new LargeCommandReader(log, group.journal, machines, group.largeCommands());
+                new LargeCommandReader(
+                        this::committedBatch, group.journal, machines, group.largeCommands());
         this.snapshotScheduler =
                 new SnapshotScheduler(
                         group,
@@ -141,6 +148,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         SnapshotStore.State state = snapshots.readState(id, machines::restore);
         snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();
+        aheadFrom = -1;
         lastTimeMs = state.timeMs();
         time.onEntryApplied(lastTimeMs, false);
         entryBytes = state.entryBytes();
@@ -188,11 +196,34 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
             restore();
         }
         boolean more = applyBatches(Long.MAX_VALUE);
+        if (aheadFrom >= 0 || group.remoteTail.hasBatches()) {
+            releaseAppliedTail();
+        }
         if (payloads.isEvictionDue()) {
             payloads.evictBefore(machines.payloadsCachedFrom(entryBytes));
         }
         group.runApplyTasks();
         return more;
+    }
+
+    /// Frees the memory of remote batches, and of their copies that have reached the log since.
+    private void releaseAppliedTail() {
+        if (!largeCommandReader.isIncomplete()) {
+            group.remoteTail.releaseBefore(nextOffset);
+        }
+        if (aheadFrom < 0) {
+            return;
+        }
+        group.snapshotOffset = Math.max(group.snapshotOffset, log.startOffset());
+        aheadFrom = Math.max(aheadFrom, log.startOffset());
+        while (aheadFrom < Math.min(nextOffset, log.committedEnd())
+                && log.batchContaining(aheadFrom) instanceof BatchRef stored) {
+            log.onApplied(stored);
+            aheadFrom = stored.lastOffset + 1;
+        }
+        if (aheadFrom >= nextOffset) {
+            aheadFrom = -1;
+        }
     }
 
     private interface Round {
@@ -223,7 +254,11 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         if (stopped) {
             return false;
         }
-        if (group.isFenced() || group.newerFormat() != null || nextOffset < log.startOffset()) {
+        if (group.isFenced()
+                || group.newerFormat() != null
+                || nextOffset < log.startOffset()
+                || aheadFrom >= 0
+                || group.remoteTail.hasBatches()) {
             return true;
         }
         if (nextOffset >= log.committedEnd()) {
@@ -337,7 +372,11 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
             nextOffset = batch.lastOffset + 1;
             lastEpoch = batch.epoch;
             snapshotScheduler.onApplied(batch.bytes);
-            log.onApplied(batch);
+            if (batch.isInJournal()) {
+                log.onApplied(batch);
+            } else if (aheadFrom < 0) {
+                aheadFrom = batch.baseOffset;
+            }
             batches++;
             bytes += batch.bytes;
             if (bytes >= BYTES_PER_ROUND || machines.isPublishDue()) {
@@ -353,14 +392,20 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
 
     /// Returns the batch at that offset if it may be applied, else `null`.
     private @Nullable BatchRef applicableBatch(long offset) {
-        BatchRef batch = offset < log.committedEnd() ? log.batchContaining(offset) : null;
+        BatchRef batch = committedBatch(offset);
         return batch == null
                         || snapshotScheduler.isPausing()
-                        || batch.lastOffset >= log.committedEnd()
                         || batch.recordEnd > group.rules.visiblePosition(group.journal)
                                 && !group.proposals.pending().isMemoryOnly(batch)
                 ? null
                 : batch;
+    }
+
+    private @Nullable BatchRef committedBatch(long offset) {
+        BatchRef batch = offset < log.committedEnd() ? log.batchContaining(offset) : null;
+        return batch != null && batch.lastOffset < log.committedEnd()
+                ? batch
+                : group.remoteTail.batchContaining(offset);
     }
 
     private void applyBatch(BatchRef ref, List<PendingReply> pendingReplies, List<Runnable> effects)
@@ -406,6 +451,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
             }
         }
         if (retainsPayloads) {
+            Check.that(ref.isInJournal(), "a batch with payloads is not in the journal");
             payloads.onApplied(start, ref, bytes);
         }
     }
@@ -437,7 +483,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
     boolean snapshotIfDue() {
         return snapshotScheduler.snapshotIfDue(
                 stopped,
-                largeCommandReader.isIncomplete(),
+                largeCommandReader.isIncomplete() || aheadFrom >= 0,
                 nextOffset,
                 lastEpoch,
                 lastTimeMs,
@@ -525,6 +571,13 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
 
     private LivePayloads livePayloadsIn(long from, long to) {
         return LivePayloads.of(from, to, machines, group.largeCommands());
+    }
+
+    @Override
+    public @Nullable CommittedBatches selectBatches(long from) {
+        return from < log.startOffset() || !group.isActiveLeader()
+                ? null
+                : CommittedBatches.select(log, group.journal, from, nextOffset);
     }
 
     @Override

@@ -147,6 +147,7 @@ record GroupFactory(
                         () -> wiring.replicaHints.apply(storage.id()),
                         incarnation,
                         snapshotFetcher,
+                        wiring.link().bulk(),
                         time);
         KafkaRaftClient<ByteBuffer> client =
                 EngineAccess.newClient(

@@ -212,12 +212,20 @@ public final class GroupRebuilder {
             GroupApplier newApplier =
                     factory.newApplier(group, storage, machines, snapshotListener);
             newApplier.restore();
+            if (hasLostQuorum()) {
+                // Payloads that were fetched for a later snapshot have addresses that get reused.
+                storage.payloads().segments().truncate(storage.payloads().snapshotBytes());
+            }
             onDriver.accept(() -> install(storage, newApplier));
         } catch (IOException | RuntimeException | Error e) {
             onDriver.accept(() -> onReadFailed(e));
         } finally {
             endReading();
         }
+    }
+
+    private boolean hasLostQuorum() {
+        return group.fence() instanceof Fence fence && fence.cause() instanceof QuorumLostException;
     }
 
     private Journal.ReplayHandler stoppable(GroupStorage storage) {
@@ -262,6 +270,11 @@ public final class GroupRebuilder {
         rebuildPermit.release();
         try {
             storage.log().truncateToLatestSnapshot();
+            if (hasLostQuorum()) {
+                storage.appendVoters(
+                        InitialVoters.soleVoter(factory.identity(), group.id),
+                        group.clock.wallMs());
+            }
             storage.log().onReplayFinished();
             group.resetStorage(storage.log(), storage.payloads());
             GroupEngine engine = factory.newEngine(group, storage);

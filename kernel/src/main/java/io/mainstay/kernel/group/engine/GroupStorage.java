@@ -13,6 +13,7 @@ import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Platform;
 
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RecordsSnapshotWriter;
@@ -29,6 +30,7 @@ public record GroupStorage(
         JournalRaftLog log,
         JournalPayloadStore payloads,
         JournalStateStore store) {
+    private static final int VOTERS_BYTES = 4 << 10;
 
     /// @param bootstrappedHere whether this node bootstrapped the group, in which case a snapshot
     ///     always exists
@@ -131,6 +133,20 @@ public record GroupStorage(
     void reset() {
         log.resetToSnapshot(SnapshotStore.INITIAL);
         payloads.discardAll();
+    }
+
+    /// Appends a voter set in a new term, without the consent of the present voters. The caller syncs
+    /// the journal.
+    public void appendVoters(InitialVoters voters, long timeMs) {
+        int term = log.lastFetchedEpoch() + 1;
+        log.appendAsLeader(
+                MemoryRecords.withVotersRecord(
+                        log.endOffset().offset(),
+                        timeMs,
+                        term,
+                        ByteBuffer.allocate(VOTERS_BYTES),
+                        voters.toVoterSet().toVotersRecord((short) 0)),
+                term);
     }
 
     /// Writes the initial voter set at a node's first start, as the snapshot before the first

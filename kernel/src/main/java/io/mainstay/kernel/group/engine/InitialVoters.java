@@ -45,6 +45,13 @@ public record InitialVoters(List<Voter> all) {
                                         : SOLE_VOTER_ADDRESS)));
     }
 
+    /// Like [#soleVoter(NodeIdentity)], for a replica that may have an id of its own.
+    static InitialVoters soleVoter(NodeIdentity identity, int group) {
+        Voter self = soleVoter(identity).all.getFirst();
+        return new InitialVoters(
+                List.of(new Voter(self.id, identity.replicaId(group), self.address)));
+    }
+
     /// @param directories the data directory id of each voter, by node; includes `self`
     static InitialVoters of(NodeIdentity self, Map<Integer, String> directories) {
         if (directories.size() == 1) {

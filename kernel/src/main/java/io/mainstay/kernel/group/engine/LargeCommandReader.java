@@ -4,17 +4,18 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.log.BatchRef;
-import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /// Applies the entries of large commands, which do not fit one entry and are split into chunks, see
 /// [LargeCommands].
@@ -27,7 +28,7 @@ import java.util.List;
 /// Confined to the apply thread.
 final class LargeCommandReader {
 
-    private final JournalRaftLog log;
+    private final LongFunction<@Nullable BatchRef> log;
     private final Journal journal;
     private final StateMachineSet machines;
     private final LargeCommands layout;
@@ -39,8 +40,12 @@ final class LargeCommandReader {
     private long payloadAddress;
     private int payloadBytes;
 
+    /// @param log finds the batch that contains an applied offset
     LargeCommandReader(
-            JournalRaftLog log, Journal journal, StateMachineSet machines, LargeCommands layout) {
+            LongFunction<@Nullable BatchRef> log,
+            Journal journal,
+            StateMachineSet machines,
+            LargeCommands layout) {
         this.log = log;
         this.journal = journal;
         this.machines = machines;
@@ -144,7 +149,7 @@ final class LargeCommandReader {
     }
 
     private ByteBuffer read(long offset) throws IOException {
-        BatchRef batch = log.batchContaining(offset);
+        BatchRef batch = log.apply(offset);
         if (batch != null) {
             for (Record record : batch.records(journal).records()) {
                 if (record.offset() == offset) {

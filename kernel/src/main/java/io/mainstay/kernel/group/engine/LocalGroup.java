@@ -20,6 +20,7 @@ import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.ReplicaMetrics;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.ReplicaSize;
+import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
@@ -28,9 +29,11 @@ import io.mainstay.kernel.group.proposal.ProposalQueue;
 import io.mainstay.kernel.group.proposal.ProposalTarget;
 import io.mainstay.kernel.group.snapshot.SnapshotOwner;
 import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +72,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     final HoldRules rules;
     final RaftScheduler scheduler;
     final LogSkipper logSkipper;
+    final RemoteLogTail remoteTail = new RemoteLogTail(this);
     private final AtomicBoolean isSnapshotRequested = new AtomicBoolean();
 
     /// Set when the engine is created; replaced by a rebuild.
@@ -371,6 +375,29 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public void skipLog() {
         logSkipper.start();
+    }
+
+    @Override
+    public boolean isOutOfSpace() {
+        return remoteTail.isActive();
+    }
+
+    @Override
+    public boolean isOutdated() {
+        RaftOutbox peers = scheduler.outbox();
+        return isFenced()
+                ? !soleVoter
+                        && peers.peers().stream().anyMatch(node -> peers.versionsOf(node) != null)
+                : remoteTail.isActive() && !remoteTail.isFollowing() && hasLiveLeader;
+    }
+
+    @Override
+    public int lastEntryTerm() {
+        JournalRaftLog current = log;
+        BatchRef last = current.batchContaining(current.endOffset().offset() - 1);
+        return last != null
+                ? last.epoch
+                : current.latestSnapshotId().map(OffsetAndEpoch::epoch).orElse(0);
     }
 
     @Override

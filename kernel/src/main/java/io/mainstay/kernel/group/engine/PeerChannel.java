@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
+import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.RaftFrame;
@@ -73,6 +74,7 @@ final class PeerChannel implements NetworkChannel {
     private final Map<Integer, Long> fetchOffsets = new HashMap<>();
 
     private final SnapshotFetcher snapshotFetcher;
+    private final BulkLink bulk;
     private final EngineClock time;
     private final CommitNotifyPolicy notifyPolicy;
 
@@ -98,7 +100,9 @@ final class PeerChannel implements NetworkChannel {
             Supplier<List<Integer>> replicaHints,
             long incarnation,
             SnapshotFetcher snapshotFetcher,
+            BulkLink bulk,
             EngineClock time) {
+        this.bulk = bulk;
         this.group = group;
         this.store = store;
         this.outbox = outbox;
@@ -163,6 +167,10 @@ final class PeerChannel implements NetworkChannel {
         }
         if (message instanceof FetchRequestData fetch) {
             delayCommitNotification(fetch);
+            if (group.remoteTail.isActive() && !group.journal.hasRoomToReplicate(0)) {
+                // The response will be dropped. The leader sends one batch nevertheless.
+                fetch.setMaxBytes(1);
+            }
         }
         if (message instanceof FetchSnapshotRequestData snapshot
                 && !isReadyForSnapshot(snapshot, id)) {
@@ -271,7 +279,7 @@ final class PeerChannel implements NetworkChannel {
         if ((pending.request.data() instanceof FetchSnapshotRequestData snapshot
                         && snapshot.maxBytes() == 0)
                 || (message instanceof FetchResponseData entries
-                        && group.logSkipper.strip(entries))) {
+                        && (group.logSkipper.strip(entries) || group.remoteTail.strip(entries)))) {
             delayedResponses.add(
                     new DelayedResponse(
                             group.clock.nanoTime() + EMPTY_FETCH_INTERVAL_NANOS,
@@ -296,7 +304,8 @@ final class PeerChannel implements NetworkChannel {
     /// may be fetched.
     private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
         if (group.info.kind() != GroupKind.DATA) {
-            return true;
+            // A snapshot that does not fit would fence a replica that still serves.
+            return !(group.remoteTail.isFollowing() && group.journal.isFull());
         }
         if (group.installDeferrals.get() > 0) {
             return false;
@@ -308,7 +317,7 @@ final class PeerChannel implements NetworkChannel {
 
     /// Runs before the engine is polled; returns the nanoseconds until the next call is due.
     long tick() {
-        long wait = snapshotFetcher.tick();
+        long wait = Math.min(snapshotFetcher.tick(), group.remoteTail.tick(bulk));
         long now = group.clock.nanoTime();
         while (!delayedResponses.isEmpty() && delayedResponses.element().at - now <= 0) {
             DelayedResponse due = delayedResponses.remove();

@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.log;
 import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -35,6 +36,22 @@ public final class BatchRef {
         this.recordEnd = recordEnd;
         this.bytes = bytes;
         this.cached = cached;
+    }
+
+    /// Wraps a verified batch that is not in the local journal.
+    public static BatchRef inMemory(RecordBatch batch, ByteBuffer bytes) {
+        return new BatchRef(
+                batch.baseOffset(),
+                batch.lastOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.isControlBatch(),
+                0,
+                bytes.remaining(),
+                bytes);
+    }
+
+    public boolean isInJournal() {
+        return recordEnd > 0;
     }
 
     public MemoryRecords records(Journal journal) throws IOException {

@@ -569,4 +569,10 @@ public final class JournalPayloadStore implements PayloadStore {
     public ByteBuffer readLocal(long address, int bytes) throws IOException {
         return reader.read(address, bytes, false);
     }
+
+    /// Returns the unverified bytes of a corrupt payload if the journal's batch still locates them,
+    /// else zeros.
+    public ByteBuffer remainsOf(long address, int bytes) {
+        return reader.remainsOf(address, bytes);
+    }
 }

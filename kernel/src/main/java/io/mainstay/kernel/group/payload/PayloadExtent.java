@@ -132,6 +132,20 @@ final class PayloadExtent implements PayloadRecord {
         return journal.payloadRange(recordEnd, batchBytes, from, bytes);
     }
 
+    /// Reads a payload from a corrupt batch; null if it cannot be located.
+    @Nullable ByteBuffer sliceUnchecked(Journal journal, long address, int bytes) {
+        UncheckedRange range = journal.payloadRange(recordEnd, batchBytes, 0, batchBytes);
+        ByteBuffer raw = ByteBuffer.allocate(batchBytes);
+        try {
+            return range != null && range.copyTo(raw)
+                    ? IndexedBatch.of(start, MemoryRecords.readableRecords(raw.clear()))
+                            .slice(address, bytes)
+                    : null;
+        } catch (RuntimeException corruptLengths) {
+            return null;
+        }
+    }
+
     /// The bytes of a batch and an index of its entries.
     ///
     /// @param start address of the first entry

@@ -96,6 +96,17 @@ final class PayloadReader {
         return journalRecord == null ? null : journalRecord.unchecked(journal, address, bytes);
     }
 
+    /// See [JournalPayloadStore#remainsOf].
+    ByteBuffer remainsOf(long address, int bytes) {
+        PayloadRecord journalRecord =
+                address < sealedBelow ? null : recordOf(spanOf(address), address);
+        ByteBuffer remains =
+                journalRecord instanceof PayloadExtent extent
+                        ? extent.sliceUnchecked(journal, address, bytes)
+                        : null;
+        return remains != null ? remains : ByteBuffer.allocate(bytes);
+    }
+
     private static @Nullable PayloadRecord recordOf(@Nullable PayloadSpan span, long address) {
         return switch (span) {
             case PayloadRecord one -> one;
@@ -183,7 +194,9 @@ final class PayloadReader {
                 String what = "raft group " + group + " has no payload at address " + address;
                 Map.Entry<Long, Long> corrupt = corruptPayloads.blockAt(address);
                 if (corrupt != null) {
-                    IOException cause = new IOException(what + ": its journal record is corrupt");
+                    IOException cause =
+                            new Journal.CorruptJournalException(
+                                    what + ": its journal record is corrupt");
                     if (!allowRepair) {
                         throw cause;
                     }

@@ -50,6 +50,13 @@ public record PayloadTransferRange(
                     throw e;
                 }
                 blockOffset = Math.max(livenessOffset, releaseOffset);
+            } catch (IOException e) {
+                if (!localOnly) {
+                    throw e;
+                }
+                // An error would make the other replica retry.
+                reached = address;
+                break;
             }
         }
         return encodeResponse(reached, block, blockOffset);

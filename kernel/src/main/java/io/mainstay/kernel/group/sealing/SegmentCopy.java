@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.sealing;
 import io.mainstay.kernel.group.payload.PayloadRecord;
 import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.group.segment.SegmentBatch;
+import io.mainstay.kernel.journal.Journal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +11,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// Copies payloads into new segments and commits them. A payload that is corrupt locally comes from
-/// another replica; if none has it, the copy fails and changes nothing. Single use.
+/// another replica; if none has it, the copy fails and changes nothing, unless it [#keepsCorrupt]. Single use.
 final class SegmentCopy {
     interface Commit {
         void run(SegmentBatch batch) throws IOException;
@@ -24,6 +26,7 @@ final class SegmentCopy {
     private final SegmentBatch batch;
     private final Commit commit;
     private int next;
+    private boolean keepsCorrupt;
 
     /// The last response of another replica.
     private PayloadRecord.@Nullable Content fetched;
@@ -35,6 +38,12 @@ final class SegmentCopy {
         this.payloads = payloads;
         this.commit = commit;
         this.batch = source.payloads().segments().newBatch();
+    }
+
+    /// Copies the payloads of a corrupt journal record as they are, marked as corrupt.
+    SegmentCopy keepsCorrupt(boolean keeps) {
+        keepsCorrupt = keeps;
+        return this;
     }
 
     /// Completes with the copied bytes once they are committed.
@@ -70,11 +79,10 @@ final class SegmentCopy {
             } catch (IOException e) {
                 return source.payloads()
                         .fetchFromPeers(payload.address(), payload.bytes(), e)
-                        .thenCompose(
-                                content -> {
-                                    fetched = content;
-                                    return steps.onIoThread(this::copy);
-                                });
+                        .handle(
+                                (content, _) ->
+                                        steps.onIoThread(() -> onFetched(payload, content, e)))
+                        .thenCompose(Function.identity());
             }
             batch.add(payload.storageClass(), payload.address(), bytes);
         }
@@ -84,6 +92,24 @@ final class SegmentCopy {
         batch.finish();
         steps.pollSync();
         return synced.isDone() ? commit() : synced.thenCompose(_ -> steps.onIoThread(this::commit));
+    }
+
+    /// @param content null if no other replica has the payload
+    private CompletableFuture<Long> onFetched(
+            LivePayload payload, PayloadRecord.@Nullable Content content, IOException cause)
+            throws IOException {
+        fetched = content;
+        if (content == null) {
+            if (!keepsCorrupt || !(cause instanceof Journal.CorruptJournalException)) {
+                throw cause;
+            }
+            batch.addCorrupt(
+                    payload.storageClass(),
+                    payload.address(),
+                    source.payloads().remainsOf(payload.address(), payload.bytes()));
+            next++;
+        }
+        return copy();
     }
 
     private ByteBuffer read(LivePayload payload) throws IOException {

@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.sealing;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.group.segment.SegmentStores;
+import io.mainstay.kernel.group.segment.TransferDamage;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -11,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -180,6 +182,26 @@ public final class SegmentMaintenance {
 
     public SegmentTransfer.Receiver newReceiver(SegmentStore store) {
         return new SegmentTransfer.Receiver(store, steps.policy, steps.journal::checkFreeSpace);
+    }
+
+    /// Describes the groups that this node cannot copy to another replica; see [TransferDamage].
+    public List<String> blockedTransfers() {
+        List<String> errors = new ArrayList<>();
+        for (SealingSource source : replicas.keySet()) {
+            if (source.payloads().segments().transferDamage().error(steps.now())
+                    instanceof String error) {
+                errors.add("Raft group %d: %s".formatted(source.owner().id(), error));
+            }
+        }
+        return errors;
+    }
+
+    /// See [TransferDamage#accept]. Returns false if this node has no replica of the group.
+    public boolean acceptDamage(int group) {
+        List<SealingSource> found =
+                sources.get().stream().filter(source -> source.owner().id() == group).toList();
+        found.forEach(source -> source.payloads().segments().transferDamage().accept());
+        return !found.isEmpty();
     }
 
     /// Returns the size of all sealed segments.

@@ -50,6 +50,8 @@ final class SegmentSealer {
                         source,
                         scan.payloads(),
                         batch -> payloads.segments().append(batch, from, scan.end()))
+                // Only after two failures, so that a transient read error marks nothing.
+                .keepsCorrupt(backoff.persistentError() != null)
                 .start();
     }
 

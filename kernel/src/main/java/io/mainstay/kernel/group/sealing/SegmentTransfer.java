@@ -4,6 +4,8 @@ import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.group.segment.SegmentBatch;
 import io.mainstay.kernel.group.segment.SegmentStore;
+import io.mainstay.kernel.group.segment.TransferDamage;
+import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import java.util.List;
 /// response  end address of the examined range (8) | payloads, in address order
 /// payload   address (8) | storage class (8) | length (4) | bytes
 /// ```
+/// A negative length marks a corrupt payload of that size, whose bytes are not sent.
 public final class SegmentTransfer {
     private static final int PAYLOAD_HEADER_BYTES = 20;
 
@@ -28,7 +31,28 @@ public final class SegmentTransfer {
         long start = Math.clamp(source.payloadsNeededFrom(), from, to);
         long end = Math.min(to, start + span);
         return new Selection(
-                source.localPayloads(start, end), end, mayBeReleased, source.payloads());
+                source.localPayloads(start, end),
+                end,
+                mayBeReleased,
+                source.payloads(),
+                new OperatorDecides(
+                        source.payloads().segments().transferDamage(), source.owner().clock()));
+    }
+
+    /// Handles a payload that no reachable replica can read.
+    public interface DamagePolicy {
+        /// Returns if the payload is to be sent as corrupt.
+        void onUnreadable(IOException cause) throws IOException;
+    }
+
+    private record OperatorDecides(TransferDamage damage, Clock clock) implements DamagePolicy {
+        @Override
+        public void onUnreadable(IOException cause) throws IOException {
+            if (!damage.isAccepted()) {
+                damage.onBlocked(cause, clock.nanoTime());
+                throw cause;
+            }
+        }
     }
 
     /// The live payloads of a requested range.
@@ -36,7 +60,11 @@ public final class SegmentTransfer {
     /// @param to the end of the range
     /// @param mayBeReleased whether the state is older than one that has released payloads
     public record Selection(
-            List<LivePayload> live, long to, boolean mayBeReleased, PayloadStore payloads) {
+            List<LivePayload> live,
+            long to,
+            boolean mayBeReleased,
+            PayloadStore payloads,
+            DamagePolicy damage) {
         /// Reads the payloads into a response. Blocks.
         ///
         /// @param maxBytes the max size, unless the first payload is larger
@@ -63,6 +91,15 @@ public final class SegmentTransfer {
                     if (!mayBeReleased) {
                         throw e;
                     }
+                } catch (IOException e) {
+                    damage.onUnreadable(e);
+                    // Asking the other replicas was slow, so the response ends here.
+                    int next = sorted.indexOf(each) + 1;
+                    out.putLong(0, next < sorted.size() ? sorted.get(next).address() : to);
+                    return out.putLong(each.address())
+                            .putLong(each.storageClass())
+                            .putInt(-each.bytes())
+                            .flip();
                 }
             }
             return out.flip();
@@ -118,8 +155,13 @@ public final class SegmentTransfer {
                     long address = response.getLong();
                     long storageClass = response.getLong();
                     int bytes = response.getInt();
-                    current.add(storageClass, address, response.slice(response.position(), bytes));
-                    response.position(response.position() + bytes);
+                    if (bytes < 0) {
+                        current.addCorrupt(storageClass, address, ByteBuffer.allocate(-bytes));
+                    } else {
+                        current.add(
+                                storageClass, address, response.slice(response.position(), bytes));
+                        response.position(response.position() + bytes);
+                    }
                 }
                 batchEnd = end;
             } catch (IOException | RuntimeException | Error e) {

@@ -33,6 +33,16 @@ public final class SegmentBatch implements AutoCloseable {
     /// Adds a payload, in address order. After an exception the batch can only be closed.
     public synchronized void add(long storageClass, long address, ByteBuffer payload)
             throws IOException {
+        writerFor(storageClass, payload).add(address, payload);
+    }
+
+    /// Like [#add], for a payload that no replica has intact. Every read of it fails.
+    public synchronized void addCorrupt(long storageClass, long address, ByteBuffer remains)
+            throws IOException {
+        writerFor(storageClass, remains).addCorrupt(address, remains);
+    }
+
+    private SegmentWriter writerFor(long storageClass, ByteBuffer payload) throws IOException {
         requireOpen();
         Output output = outputs.get(storageClass);
         if (output == null) {
@@ -41,9 +51,9 @@ public final class SegmentBatch implements AutoCloseable {
             output = new Output(storageClass, name, file, new SegmentWriter(file));
             outputs.put(storageClass, output);
         }
-        output.writer.add(address, payload);
         bytes += payload.remaining();
         count++;
+        return output.writer;
     }
 
     public synchronized long bytes() {

@@ -50,6 +50,8 @@ public final class SegmentStore {
     private volatile boolean closed;
     private long lastNumber;
 
+    private final TransferDamage transferDamage = new TransferDamage();
+
     SegmentStore(SegmentStores node, SegmentDirectory directory) throws IOException {
         this.node = node;
         this.directory = directory;
@@ -70,6 +72,10 @@ public final class SegmentStore {
     /// Whether the replica uses sealed segments. Otherwise its payloads stay in the journal.
     public boolean isEnabled() {
         return hasManifest || node.isEnabled();
+    }
+
+    public TransferDamage transferDamage() {
+        return transferDamage;
     }
 
     boolean hasManifest() {
@@ -294,6 +300,30 @@ public final class SegmentStore {
         directory.sync();
         directory.installManifest();
         manifest = changed;
+        for (int i = 0; i < outputs.size(); i++) {
+            int count = outputs.get(i).writer().corruptCount();
+            if (count > 0) {
+                var _ =
+                        onCorrupt(
+                                next.get(kept + i),
+                                new IOException(
+                                        count
+                                                + " of its payloads were corrupt when it was written"));
+            }
+        }
+    }
+
+    /// See [SegmentDirectory#truncate]. The replica must be out of service.
+    public void truncate(long address) throws IOException {
+        synchronized (node) {
+            requireOpen();
+            if (sealedEnd() > address) {
+                batches.forEach(SegmentBatch::close);
+                directory.truncate(address);
+                segments().forEach(segment -> node.cache.evict(this, segment));
+                manifest = Check.present(directory.readManifest(), "the manifest is missing");
+            }
+        }
     }
 
     /// If the disk has no room even for the manifest, deletes the segments without live payloads

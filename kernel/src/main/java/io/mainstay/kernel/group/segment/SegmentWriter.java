@@ -22,6 +22,7 @@ public final class SegmentWriter {
     private long lastAddress = -1;
     private long end;
     private int count;
+    private int corruptCount;
 
     public SegmentWriter(Disk.File file) {
         this.file = file;
@@ -29,6 +30,20 @@ public final class SegmentWriter {
 
     /// Appends a payload, which must follow the previous one by address.
     public void add(long address, ByteBuffer payload) throws IOException {
+        add(address, payload, SegmentIndex.checksum(address, payload));
+    }
+
+    /// Appends the remains of a corrupt payload, with a checksum that never matches.
+    void addCorrupt(long address, ByteBuffer remains) throws IOException {
+        add(address, remains, ~SegmentIndex.checksum(address, remains));
+        corruptCount++;
+    }
+
+    int corruptCount() {
+        return corruptCount;
+    }
+
+    private void add(long address, ByteBuffer payload, int checksum) throws IOException {
         Check.that(
                 address > lastAddress && payload.hasRemaining(),
                 "the payload at address %d is empty or does not follow %d",
@@ -40,7 +55,7 @@ public final class SegmentWriter {
         }
         index.putLong(address)
                 .putInt(Math.toIntExact(written + buffer.position()))
-                .putInt(SegmentIndex.checksum(address, payload));
+                .putInt(checksum);
         lastAddress = address;
         end = Math.max(end, address + payload.remaining());
         count++;

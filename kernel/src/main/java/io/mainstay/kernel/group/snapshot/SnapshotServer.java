@@ -35,6 +35,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
     ///           and ignores the snapshot id
     /// SEGMENTS  like PAYLOADS, from format level 5 → see SegmentTransfer
+    /// LOG       position (4) → committed batches from the header's offset, less that many bytes
     /// ```
     /// An empty response means that the snapshot is deleted or is not the latest.
     public static final byte LENGTH = 1;
@@ -44,6 +45,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     public static final byte FILE = 4;
     public static final byte REPAIR = 5;
     public static final byte SEGMENTS = 6;
+    public static final byte LOG = 7;
 
     private static final int CHUNK_BYTES = 512 << 10;
 
@@ -99,6 +101,13 @@ public final class SnapshotServer implements BulkLink.Handler {
         return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
     }
 
+    /// Encodes a request for [#LOG].
+    public static ByteBuffer logRequest(int group, long offset, int position) {
+        return requestHeader(LOG, group, new OffsetAndEpoch(offset, 0), Integer.BYTES)
+                .putInt(position)
+                .flip();
+    }
+
     /// Encodes a request for [#REPAIR].
     public static ByteBuffer repairRequest(int group, long from, long to, int max) {
         return requestHeader(
@@ -128,6 +137,7 @@ public final class SnapshotServer implements BulkLink.Handler {
                             request.getLong(),
                             request.getLong(),
                             request.getInt());
+            case LOG -> batches(replica, snapshot.offset(), request.getInt());
             case FILES -> files(replica, snapshot);
             case FILE -> {
                 FieldReader in = new FieldReader(request);
@@ -229,6 +239,15 @@ public final class SnapshotServer implements BulkLink.Handler {
                 .thenCompose(range -> readAsync(() -> range.read(max, type == REPAIR)));
     }
 
+    private CompletionStage<ByteBuffer> batches(Replica replica, long offset, int position) {
+        return select(replica, source -> source.selectBatches(offset))
+                .thenCompose(
+                        found ->
+                                found.batches().isEmpty()
+                                        ? CompletableFuture.completedFuture(ByteBuffer.allocate(0))
+                                        : readAsync(() -> found.read(position)));
+    }
+
     private interface Selector<T> {
         @Nullable T select(SnapshotSource source);
     }
@@ -243,7 +262,7 @@ public final class SnapshotServer implements BulkLink.Handler {
                             if (range == null) {
                                 selection.completeExceptionally(
                                         new IOException(
-                                                "the last applied entries are not synced yet"));
+                                                "this replica cannot serve that range now"));
                             } else {
                                 selection.complete(range);
                             }

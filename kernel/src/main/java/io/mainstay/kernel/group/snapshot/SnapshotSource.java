@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.log.CommittedBatches;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.kernel.group.sealing.SegmentTransfer;
 import io.mainstay.platform.Disk;
@@ -28,6 +29,11 @@ public interface SnapshotSource {
 
     /// Like [#selectForTransfer], for a replica that stores the payloads in sealed segments.
     SegmentTransfer.@Nullable Selection selectForSegments(long from, long to, long span);
+
+    /// Selects applied batches, starting with the one that contains an offset.
+    ///
+    /// @return null if this replica does not lead, or its log starts later
+    @Nullable CommittedBatches selectBatches(long from);
 
     /// See [SnapshotScheduler#pinFiles(OffsetAndEpoch)].
     @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -394,6 +395,59 @@ class SealedStorageTest {
         node.kill();
         fill(100);
         assertThat(stats().sealedBytes()).isPositive();
+        assertThat(unreadable()).isZero();
+    }
+
+    @Test
+    void corruptBatchIsSealedAsCorruptAndPinsNoJournalSegment() throws IOException {
+        byte[] marked = "a payload to find".repeat(100).getBytes(StandardCharsets.US_ASCII);
+        node.sealing = false;
+        node.proposeToPayloadMachine(GROUP, PayloadMachine.put(QUEUE, Integer.MAX_VALUE, marked));
+        fill(2);
+        for (String name : disk.list("journal")) {
+            byte[] bytes = disk.content("journal/" + name);
+            int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("a payload to find");
+            if (at >= 0) {
+                try (var file = disk.open("journal/" + name, false)) {
+                    file.write(ByteBuffer.allocate(1), at + 500);
+                }
+            }
+        }
+        node.sealing = true;
+        fill(200);
+        node.advance(Duration.ofSeconds(20));
+        assertThat(node.journal.stats().segments()).isLessThanOrEqualTo(6);
+        assertThat(stats().sealingErrors()).isEmpty();
+        assertThat(stats().corrupt()).isNotEmpty();
+        node.powerCut(1);
+        assertThat(unreadable()).isOne();
+        StringBuilder sealed = new StringBuilder();
+        for (String name : disk.list("segments/1")) {
+            sealed.append(
+                    new String(disk.content("segments/1/" + name), StandardCharsets.ISO_8859_1));
+        }
+        assertThat(sealed.indexOf("a payload to find")).as("the remains are kept").isNotNegative();
+        remove(GROUP, QUEUE, 0);
+        node.advance(Duration.ofSeconds(70));
+        assertThat(stats().corrupt()).isEmpty();
+    }
+
+    @Test
+    void forcedSoleVoterDiscardsPayloadsFetchedForALaterSnapshot() throws IOException {
+        fill(2);
+        SegmentStore store = node.groups.segments().stores().open(GROUP);
+        try (SegmentBatch fetched = store.newBatch()) {
+            fetched.add(0, 20_000, ByteBuffer.allocate(100_000));
+            fetched.finish();
+            store.append(fetched, 0, 200_000);
+        }
+        node.groups.forceSoleVoter(GROUP);
+        node.advance(Duration.ofSeconds(5));
+        fill(100);
+        node.powerCut(1);
+        assertThat(stats().files()).isPositive();
+        assertThat(node.payloadMachines.get(GROUP).livePayloadBytes())
+                .isGreaterThanOrEqualTo(100 * 8_000);
         assertThat(unreadable()).isZero();
     }
 }

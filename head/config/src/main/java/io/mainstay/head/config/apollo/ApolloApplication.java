@@ -7,6 +7,7 @@ import io.mainstay.configuration.api.DocumentReader;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -17,7 +18,11 @@ import java.util.stream.Stream;
 ///
 /// @param namespace Mainstay's namespace
 record ApolloApplication(
-        String namespace, String cluster, String dataCenter, DocumentClient client) {
+        String namespace,
+        String cluster,
+        String dataCenter,
+        DocumentClient client,
+        DocumentNameIndex names) {
     private static final String PUBLIC = "APOLLO_PUBLIC";
     private static final String PROPERTIES = ".properties";
     private static final Pattern FILE = Pattern.compile("(?i)\\.(xml|json|ya?ml|txt)$");
@@ -40,7 +45,7 @@ record ApolloApplication(
     }
 
     private Stream<String> owners(String name) {
-        return withoutSuffix(name).equals("application")
+        return withoutSuffix(name).equalsIgnoreCase("application")
                 ? Stream.of(id())
                 : Stream.of(PUBLIC, id());
     }
@@ -60,12 +65,21 @@ record ApolloApplication(
         return owners(name).flatMap(owner -> candidates(owner, name)).toList();
     }
 
+    /// Ignores letter case only if the exact name has no document.
+    private UnaryOperator<DocumentKey> spelling(DocumentReader reader, String name) {
+        return keys(name).stream().anyMatch(key -> reader.resolve(key, client) != null)
+                ? key -> key
+                : key -> names.resolve(reader, key);
+    }
+
     /// Returns the public document and then the application's own, as far as they exist.
     List<Document> documents(DocumentReader reader, String name) {
+        UnaryOperator<DocumentKey> spelling = spelling(reader, name);
         return owners(name)
                 .flatMap(
                         owner ->
                                 candidates(owner, name)
+                                        .map(spelling)
                                         .map(key -> reader.resolve(key, client))
                                         .filter(Objects::nonNull)
                                         .limit(1))
@@ -75,6 +89,7 @@ record ApolloApplication(
     /// Returns the same id on every node, or -1 for a namespace that was never published.
     long notificationId(DocumentReader reader, String name) {
         return keys(name).stream()
+                .map(spelling(reader, name))
                 .mapToLong(reader::lastChange)
                 .filter(revision -> revision > 0)
                 .max()

@@ -1,5 +1,7 @@
 package io.mainstay.head.config.apollo;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.common.NamespaceName;
@@ -20,6 +22,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.BiConsumer;
@@ -35,6 +38,7 @@ final class ApolloCalls {
     private final List<String> advertisedUrls;
     private final ApolloLongPolls polls;
     private final Clock clock;
+    private final DocumentNameIndex names;
 
     record ServiceJson(String appName, String instanceId, String homepageUrl) {}
 
@@ -49,6 +53,7 @@ final class ApolloCalls {
         this.advertisedUrls = advertisedUrls;
         this.polls = polls;
         this.clock = clock;
+        this.names = new DocumentNameIndex(clock);
     }
 
     void handle(ConfigCall call) {
@@ -135,7 +140,8 @@ final class ApolloCalls {
                                                     namespace,
                                                     cluster,
                                                     call.parameter("dataCenter", ""),
-                                                    client),
+                                                    client,
+                                                    names),
                                             reader);
                                 }
                             });
@@ -151,8 +157,11 @@ final class ApolloCalls {
         call.read(
                 reader -> {
                     Document secrets = ApolloAccessKeys.find(reader, namespace, appId);
-                    if (secrets != null
-                            && ApolloAccessKeys.isSignedWith(secrets, call, clock.wallMs())) {
+                    if (secrets == null) {
+                        // Like Apollo, ignore the signature. The other logins still apply.
+                        call.request().headers().remove("Authorization");
+                        call.authenticate(next);
+                    } else if (ApolloAccessKeys.isSignedWith(secrets, call, clock.wallMs())) {
                         Principal principal =
                                 new Principal("apollo:" + appId, Role.SERVICE, List.of(namespace))
                                         .withHome(namespace);
@@ -182,11 +191,23 @@ final class ApolloCalls {
             default ->
                     call.render(
                             () ->
-                                    ConfigResponse.text(
-                                            route.endsWith("raw") && ApolloApplication.isFile(name)
-                                                    ? text(documents.getLast())
-                                                    : toProperties(configurations(documents))));
+                                    route.endsWith("raw") && ApolloApplication.isFile(name)
+                                            ? raw(documents.getLast())
+                                            : ConfigResponse.text(
+                                                    toProperties(configurations(documents))));
         }
+    }
+
+    private static ConfigResponse raw(Document document) {
+        String name = document.key().name().toLowerCase(Locale.ROOT);
+        String type =
+                switch (name.substring(name.lastIndexOf('.') + 1)) {
+                    case "json" -> "application/json";
+                    case "yml", "yaml" -> "application/yaml";
+                    case "xml" -> "application/xml";
+                    default -> "text/plain";
+                };
+        return new ConfigResponse(type + ";charset=UTF-8", text(document).getBytes(UTF_8));
     }
 
     private static void serveRelease(

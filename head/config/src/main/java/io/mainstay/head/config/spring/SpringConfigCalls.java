@@ -35,6 +35,7 @@ final class SpringConfigCalls {
     private final String namespace;
     private final DocumentClient client;
     private final SpringConfigPath path;
+    private final @Nullable CipherDecryptor decryptor;
     private final ExpansionBudget budget = new ExpansionBudget();
 
     /// The revisions of the documents that were read.
@@ -51,18 +52,24 @@ final class SpringConfigCalls {
     record PropertySourceJson(String name, Map<String, Object> source) {}
 
     private SpringConfigCalls(
-            DocumentReader reader, String namespace, DocumentClient client, SpringConfigPath path) {
+            DocumentReader reader,
+            String namespace,
+            DocumentClient client,
+            SpringConfigPath path,
+            @Nullable CipherDecryptor decryptor) {
+        this.decryptor = decryptor;
         this.reader = reader;
         this.namespace = namespace;
         this.client = client;
         this.path = path;
     }
 
-    static void handle(ConfigCall call) {
-        call.authenticate(principal -> handle(call, principal));
+    static void handle(ConfigCall call, @Nullable CipherDecryptor decryptor) {
+        call.authenticate(principal -> handle(call, principal, decryptor));
     }
 
-    private static void handle(ConfigCall call, Principal principal) {
+    private static void handle(
+            ConfigCall call, Principal principal, @Nullable CipherDecryptor decryptor) {
         boolean resolves =
                 switch (call.parameter("resolvePlaceholders", "").toLowerCase(Locale.ROOT)) {
                     case "", "true", "on", "yes", "1" -> true;
@@ -93,7 +100,8 @@ final class SpringConfigCalls {
                 reader ->
                         call.render(
                                 () ->
-                                        new SpringConfigCalls(reader, namespace, client, path)
+                                        new SpringConfigCalls(
+                                                        reader, namespace, client, path, decryptor)
                                                 .respond(accept, resolves)));
     }
 
@@ -163,6 +171,9 @@ final class SpringConfigCalls {
                             .load(
                                     SpringConfigPath.names("application," + path.application()),
                                     SpringConfigPath.names(path.profile())));
+        }
+        if (decryptor instanceof CipherDecryptor keys) {
+            sources.replaceAll(source -> keys.decrypt(source, budget));
         }
         return sources;
     }

@@ -12,8 +12,10 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.config.ConfigListener;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Starts the listener for Spring Cloud Config's clients.
 public final class SpringConfigHeadFactory implements HeadFactory {
@@ -35,6 +37,11 @@ public final class SpringConfigHeadFactory implements HeadFactory {
     @Override
     public List<Setting> settings() {
         return List.of(
+                Setting.of(
+                        Setting.Type.PATH,
+                        CipherDecryptor.SETTING,
+                        "",
+                        "File with Config Server's encrypt.key: a secret, or an RSA private key in PKCS #8 PEM. With it, {cipher} values are served decrypted."),
                 Setting.of(
                         Setting.Type.TEXT,
                         ADVERTISED_HOST,
@@ -59,9 +66,15 @@ public final class SpringConfigHeadFactory implements HeadFactory {
 
     @Override
     public Head start(HeadContext context) throws IOException {
+        Optional<Path> keyFile = context.settings().path(CipherDecryptor.SETTING);
+        CipherDecryptor decryptor =
+                keyFile.isPresent() ? CipherDecryptor.read(keyFile.get()) : null;
         ConfigListener listener =
                 new ConfigListener(
-                        context, PORT, ClientProtocol.SPRING_CONFIG, SpringConfigCalls::handle);
+                        context,
+                        PORT,
+                        ClientProtocol.SPRING_CONFIG,
+                        call -> SpringConfigCalls.handle(call, decryptor));
         String host = context.settings().text(ADVERTISED_HOST);
         if (!host.isEmpty()) {
             AddressAnnouncer announcer =

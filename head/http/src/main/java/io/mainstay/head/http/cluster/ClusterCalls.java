@@ -370,7 +370,7 @@ final class ClusterCalls {
 
     /// Starts a change and responds with its result. Audits both the request and the outcome,
     /// because the node may stop between them. The result is not logged: it may contain a token.
-    private static void respondAudited(
+    static void respondAudited(
             AdminRequest request,
             String action,
             Supplier<CompletionStage<? extends Record>> change) {

@@ -4,6 +4,7 @@ import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// Declares the admin API routes for the cluster.
@@ -12,6 +13,11 @@ public final class ClusterRoutes {
     private ClusterRoutes() {}
 
     public static List<AdminRoute> of(AdminContext context) {
-        return new ClusterCalls(context.find(ClusterAdmin.class)).routes();
+        ClusterAdmin cluster = context.find(ClusterAdmin.class);
+        List<AdminRoute> routes = new ArrayList<>(new ClusterCalls(cluster).routes());
+        routes.addAll(
+                new ConfirmationCalls(context.find(ClusterAdmin.Confirmations.class)).routes());
+        routes.add(new StopHook(cluster).route());
+        return routes;
     }
 }
