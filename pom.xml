@@ -242,6 +242,8 @@
     <!-- Flags for test JVMs. A module can override them. -->
     <!-- Most tests end before C2 pays off. Long runs, and runs with many seeds, turn it on. -->
     <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
+    <!-- Saves a seventh of a node's start. Nodes in their own processes, and long runs, verify bytecode. -->
+    <test.jvm.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.verification>
     <!-- Cheap password hashes. The access domain and long runs use the real cost. -->
     <test.jvm.hashing>-Dmainstay.test.argon2-kib=256</test.jvm.hashing>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.args>
@@ -467,7 +469,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${test.jvm.tiers} ${test.jvm.hashing} -Dmainstay.patience=4</argLine>
+            <argLine>${test.jvm.args} ${test.jvm.tiers} ${test.jvm.verification} ${test.jvm.hashing} -Dmainstay.patience=4</argLine>
             <forkCount>${test.forks}</forkCount>
             <reportsDirectory>${test.reports}</reportsDirectory>
             <!-- With two JVMs the order matters: the slowest classes must not run last. -->
@@ -537,6 +539,7 @@
       <activation><property><name>mainstay.long</name><value>true</value></property></activation>
       <properties>
         <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
+        <test.jvm.verification/>
         <test.jvm.hashing/>
       </properties>
       <modules>

@@ -176,6 +176,7 @@ class BackupTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void incompleteBackupIsRejectedAndNothingIsReplaced() throws Exception {
         Path whole = backup("whole.backup");
         assertThat(run("restore", "--check", whole.toString()).output()).contains("is complete");
@@ -239,6 +240,7 @@ class BackupTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void clientThatDisconnectsMidBackupDoesNotBlockTheNextBackup() throws Exception {
         try (Socket socket = new Socket("127.0.0.1", port())) {
             socket.setReceiveBufferSize(4096);

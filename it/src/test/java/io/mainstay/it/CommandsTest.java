@@ -52,6 +52,7 @@ class CommandsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void standardInputBecomesMessagesInTheirOrder() throws Exception {
         CliRunner program = new CliRunner(directory);
         assertThat(program.run(environment(), "queue", "create", "lines").exitCode()).isZero();

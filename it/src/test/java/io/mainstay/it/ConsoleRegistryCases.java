@@ -9,6 +9,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.openqa.selenium.Keys;
 
 import java.net.URI;
@@ -118,6 +119,7 @@ abstract class ConsoleRegistryCases extends ConsoleCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void listViewStateIsKeptInTheUrl() throws Exception {
         for (String app : new String[] {"ORDERS", "PAYMENT", "PRODUCT"}) {
             assertThat(eureka.register(app, app + "-1", LEASE_SECONDS)).isEqualTo(204);
@@ -179,6 +181,7 @@ abstract class ConsoleRegistryCases extends ConsoleCases {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void subscribersShowWithTheirSelectorsWhereThereAreAny() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");

@@ -15,6 +15,7 @@ import io.mainstay.testkit.TestNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -143,6 +144,7 @@ class LocksTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aProgramRunsWhileItsLockIsHeld() throws Exception {
         Map<String, String> environment =
                 Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());

@@ -254,6 +254,7 @@ class MonitoringTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nagiosChecksPass() throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/check_rabbitmq_overview")),
@@ -287,6 +288,7 @@ class MonitoringTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void doctorTellsTheNodesOwnPortsFromOthers() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, String> ports =

@@ -6,6 +6,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.TreeSet;
 
 /// Tests that registrations survive a restart: they appear in the first response, with leases that
 /// have not expired.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RestartKeepsRegistrationsTest {
     private static final int LEASE_SECONDS = 600;
 

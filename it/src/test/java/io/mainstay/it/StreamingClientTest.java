@@ -262,6 +262,7 @@ class StreamingClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void slowReaderAffectsNoOtherClientAndConverges() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner = connect(node.grpcPort());
@@ -291,6 +292,7 @@ class StreamingClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void afterAnyHistoryAndAnyDisconnectsAllViewsAreEqual() throws Exception {
         for (long seed = 1; seed <= HISTORIES; seed++) {
             history(seed);

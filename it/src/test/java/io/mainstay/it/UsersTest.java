@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Tests a real node with users: CLI commands, stock clients, restarts and kills.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class UsersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROUNDS = TestScale.of(1, 10, 50);
@@ -83,7 +84,6 @@ class UsersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void stockClientsSeeWhatTheCredentialsOfTheirUrlAllowAndARestartKeepsThat() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String root = basic("root", "root password");
@@ -188,7 +188,6 @@ class UsersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void anAcknowledgedUserSurvivesAKill() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String users = node.httpUrl() + "/api/v1/users/";
@@ -216,7 +215,6 @@ class UsersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void externallyReachableNodeStartsOnlyWithUsers() throws Exception {
         CliRunner program = new CliRunner(directory);
         Path home = directory.resolve("node");

@@ -17,6 +17,7 @@ import io.mainstay.testkit.TestHttp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Logins on the Nacos ports, and the end of the access that they gave.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class NacosLoginTest {
     private static final String QUERY = "{'dataId':'secret','group':'G'}";
     private static final String DOCUMENT = "/v1/cs/configs?dataId=secret&group=G";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Tests the spans that a node exports to a collector.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TracesTest {
 
     private static final String PARENT = "00f067aa0ba902b7";

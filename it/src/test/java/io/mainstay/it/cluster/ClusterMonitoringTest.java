@@ -47,6 +47,7 @@ import java.util.stream.Stream;
 /// every node. With `--long` there are five nodes, one of them without data replicas.
 @ExtendWith(ClusterPermit.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ClusterMonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -497,7 +498,6 @@ class ClusterMonitoringTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void growingLagAndBacklogAreReported() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
@@ -521,7 +521,6 @@ class ClusterMonitoringTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void everyDashboardQueryHasDataInPrometheus() throws Exception {
         List<String> targets =
                 cluster.running().stream()
@@ -537,7 +536,6 @@ class ClusterMonitoringTest {
 
     @Test
     @Order(LAST - 2)
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void findingsAndLagSurviveTheLossOfANode() {
         cluster.stop(3);
         eventually(
@@ -551,7 +549,6 @@ class ClusterMonitoringTest {
 
     @Test
     @Order(LAST - 1)
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void findingClearsWhenTheSagasFinish() {
         service.respond("/broken", 200);
         cli(cluster.node(1), "transaction", "retry", "--all");

@@ -10,6 +10,7 @@ import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 /// any client saw before, and fencing tokens must only increase. Finally two nodes are killed, and
 /// read-only clients read from the third.
 @ExtendWith(ClusterPermit.class)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");

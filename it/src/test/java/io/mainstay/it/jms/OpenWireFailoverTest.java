@@ -40,6 +40,7 @@ import java.util.stream.Collectors;
 /// Runs a producer and a transacted processor on `failover:` under faults. Every message must be
 /// processed exactly once.
 @Timeout(600)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class OpenWireFailoverTest extends JmsTestBase {
 
     private static final int MESSAGES_PER_FAULT = 30;
@@ -90,7 +91,6 @@ class OpenWireFailoverTest extends JmsTestBase {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeKillsNeitherLoseNorDuplicate(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.processes(home, 3)) {
             ports = cluster.nodes().stream().map(node -> node.port("openwire")).toList();

@@ -50,6 +50,7 @@ import java.util.stream.Collectors;
 
 /// Named listeners, each with its own advertised address and security.
 @Timeout(600)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaListenersTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -118,7 +119,6 @@ class KafkaListenersTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aClientGetsTheSameListenerOfEveryNode() throws Exception {
         try (ThreeNodeCluster cluster =
                 new ThreeNodeCluster(

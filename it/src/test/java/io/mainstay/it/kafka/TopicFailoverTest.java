@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;
@@ -56,6 +57,7 @@ import java.util.stream.IntStream;
 
 /// Tests Kafka's clients on three nodes, used like three brokers, while a leader stops.
 @Timeout(1_200)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class TopicFailoverTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -48,6 +48,7 @@ class RaftSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void votersWhoseDriversSyncLoseNothing() {
         SimulationRunner.run(
                 "kernel RaftSimulationTest#votersWhoseDriversSyncLoseNothing",

@@ -18,6 +18,7 @@ import io.mainstay.topics.namespace.TopicNamespaces;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.Objects;
 
 /// Manages a consumer group from a node that does not coordinate it.
 @Timeout(600)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ConsumerGroupsFromAnyNodeTest {
 
     private static final String GROUP = "billing";

@@ -28,6 +28,7 @@ import io.mainstay.server.backup.NodeBackupWriter;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
@@ -45,6 +46,7 @@ import java.util.function.Supplier;
 
 /// Documents on real nodes: reads, listeners, the gateway's routes, a lost majority and a restore.
 @Timeout(300)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DocumentsFromAnyNodeTest {
     private static final DocumentKey KEY = new DocumentKey("team", "shop", "orders.yaml");
     private static final DocumentKey ROUTES = new DocumentKey("default", "gateway", "routes.json");

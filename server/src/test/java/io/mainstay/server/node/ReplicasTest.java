@@ -51,6 +51,7 @@ import java.util.stream.Stream;
 /// A node with a backlog grows into a cluster of three, and its queues survive its loss with the
 /// same messages, order and bytes.
 @Timeout(900)
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ReplicasTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -163,7 +164,6 @@ class ReplicasTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeThatJoinedWithoutReplicasAcquiresThemOnRestart() throws Exception {
         cores = new InProcessCluster(directory, Map.of("cluster.replicas", "false"));
         NodeCore one = cores.start("one");
@@ -211,7 +211,6 @@ class ReplicasTest {
     /// The node that bootstrapped the cluster releases its replicas and later acquires them again,
     /// without its old data and without a restart.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void replicasMoveToAnotherNodeAndBack() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");
@@ -249,7 +248,6 @@ class ReplicasTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void dataCorruptedAtRestIsRepairedFromAReplica() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");
@@ -277,7 +275,6 @@ class ReplicasTest {
     /// A single-replica queue from before format level 5 stays on its node, also when it is declared
     /// again, and clients reach it from any node.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void singleReplicaQueueSurvivesRestartOfItsNode() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");

@@ -60,6 +60,7 @@ class CoordinatorSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void offsetsAndTransactionsHoldWhileReplicasMove() {
         Totals totals =
                 run(

@@ -28,6 +28,7 @@ class TransactionSimulationTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void transactionsStayAtomicWhileReplicasMove() {
         SimulationRunner.run(
                 "domain/transactions TransactionSimulationTest#transactionsStayAtomicWhileReplicasMove",
