@@ -9,6 +9,7 @@ import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,12 +33,14 @@ class ConfigServerCipherTest {
     void rsaKey() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2_048);
+        byte[] pkcs1 =
+                PrivateKeyInfo.getInstance(generator.generateKeyPair().getPrivate().getEncoded())
+                        .getPrivateKey()
+                        .getOctets();
         compare(
-                "-----BEGIN PRIVATE KEY-----\n"
-                        + Base64.getEncoder()
-                                .encodeToString(
-                                        generator.generateKeyPair().getPrivate().getEncoded())
-                        + "\n-----END PRIVATE KEY-----");
+                "-----BEGIN RSA PRIVATE KEY-----\n"
+                        + Base64.getEncoder().encodeToString(pkcs1)
+                        + "\n-----END RSA PRIVATE KEY-----");
     }
 
     private void compare(String key) throws Exception {

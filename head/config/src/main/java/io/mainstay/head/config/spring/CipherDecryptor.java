@@ -5,6 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.configuration.properties.PropertyEntry;
 import io.mainstay.platform.OperatorFile;
 
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -48,7 +53,7 @@ final class CipherDecryptor {
     private static final int RSA_COST_CHARS = 16 << 10;
 
     private static final Pattern PEM =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----(.+?)-----END", Pattern.DOTALL);
+            Pattern.compile("-----BEGIN (RSA )?PRIVATE KEY-----(.+?)-----END", Pattern.DOTALL);
 
     private final Key key;
 
@@ -56,7 +61,7 @@ final class CipherDecryptor {
         this.key = key;
     }
 
-    /// Reads an RSA key in PKCS #8, or else a symmetric secret.
+    /// Reads an RSA key in PEM, or else a symmetric secret.
     static CipherDecryptor read(Path file) throws IOException {
         try {
             String text =
@@ -65,20 +70,31 @@ final class CipherDecryptor {
                             .strip();
             Matcher pem = PEM.matcher(text);
             if (pem.find()) {
+                byte[] encoded = Base64.getMimeDecoder().decode(pem.group(2));
                 return new CipherDecryptor(
                         KeyFactory.getInstance("RSA")
                                 .generatePrivate(
                                         new PKCS8EncodedKeySpec(
-                                                Base64.getMimeDecoder().decode(pem.group(1)))));
+                                                pem.group(1) == null
+                                                        ? encoded
+                                                        : toPkcs8(encoded))));
             }
             if (text.isEmpty() || text.contains("-----BEGIN") || text.contains("\uFFFD")) {
                 throw new IOException(
-                        "expected a secret in UTF-8, or an RSA key from 'openssl pkcs8 -topk8 -nocrypt'");
+                        "expected a secret in UTF-8, or an unencrypted RSA private key in PEM");
             }
             return new CipherDecryptor(derive(text));
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IOException("%s: cannot use %s: %s".formatted(SETTING, file, e), e);
         }
+    }
+
+    private static byte[] toPkcs8(byte[] pkcs1) throws IOException {
+        return new PrivateKeyInfo(
+                        new AlgorithmIdentifier(
+                                PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
+                        ASN1Sequence.getInstance(pkcs1))
+                .getEncoded();
     }
 
     private static Key derive(String secret) throws GeneralSecurityException {

@@ -41,7 +41,7 @@ public final class SpringConfigHeadFactory implements HeadFactory {
                         Setting.Type.PATH,
                         CipherDecryptor.SETTING,
                         "",
-                        "File with Config Server's encrypt.key: a secret, or an RSA private key in PKCS #8 PEM. With it, {cipher} values are served decrypted."),
+                        "File with Config Server's encrypt.key: a secret, or an RSA private key in PEM. With it, {cipher} values are served decrypted."),
                 Setting.of(
                         Setting.Type.TEXT,
                         ADVERTISED_HOST,
