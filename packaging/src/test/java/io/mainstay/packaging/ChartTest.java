@@ -135,7 +135,7 @@ class ChartTest {
                 RenderedChart.of(
                         "try",
                         "--set",
-                        "nodes=3,clusterSecret=0123456789abcdef0123,config=kafka.advertised-host: mine",
+                        "nodes=3,clusterSecret=0123456789abcdef0123,config=advertised-host: mine",
                         "--set",
                         "tls=null,externalKafka=null,serviceMonitor=null,readiness=null,antiAffinity=null,zoneSpread=null,minReadySeconds=null,extraEnv=null");
         assertThat(chart.statefulSet().getSpec().getMinReadySeconds()).isEqualTo(45);
@@ -147,7 +147,24 @@ class ChartTest {
         assertThat(chart.container().getEnv())
                 .extracting(EnvVar::getName)
                 .contains("MAINSTAY_CLUSTER_SECRET")
-                .doesNotContain("MAINSTAY_KAFKA_ADVERTISED_HOST");
+                .doesNotContain("MAINSTAY_ADVERTISED_HOST");
+    }
+
+    @Test
+    void podsOfAClusterHaveFullNamesAndWaitUntilTheyMayStop() throws IOException {
+        RenderedChart chart =
+                RenderedChart.of(
+                        directory,
+                        "nodes=3,clusterSecret=0123456789abcdef0123,ipv6=true,mayStopSeconds=90");
+        assertThat(chart.container().getEnv())
+                .extracting(variable -> variable.getName() + "=" + variable.getValue())
+                .contains("MAINSTAY_BIND=::")
+                .anyMatch(
+                        variable ->
+                                variable.matches(
+                                        "MAINSTAY_ADVERTISED_HOST=.*\\.try-nodes\\.\\w+\\.svc\\.cluster\\.local"));
+        assertThat(chart.container().getLifecycle().getPreStop().getHttpGet().getPath())
+                .endsWith("&wait=90");
     }
 
     @Test

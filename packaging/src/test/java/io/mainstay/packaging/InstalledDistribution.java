@@ -78,7 +78,7 @@ final class InstalledDistribution {
     /// Starts a node on free ports and returns when it is ready.
     Node start(Map<String, String> environment, String... arguments) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>(environment);
-        ports().forEach(port -> settings.put(port, "0"));
+        ports().forEach(port -> settings.putIfAbsent(port, "0"));
         int http = ReservedPorts.reserve();
         int eureka = ReservedPorts.reserve();
         int amqp = ReservedPorts.reserve();

@@ -3,6 +3,7 @@ package io.mainstay.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.packaging.InstalledDistribution.Node;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,8 +94,11 @@ class PackagesTest {
 
         assertThat(mainstay.run("--version")).startsWith("mainstay " + version + " (");
         // Makes the JVM fail if it cannot use the AOT cache.
-        Map<String, String> strict = Map.of("MAINSTAY_JAVA_OPTS", "-XX:AOTMode=on");
+        int kafka = ReservedPorts.reserve();
+        Map<String, String> strict =
+                Map.of("MAINSTAY_JAVA_OPTS", "-XX:AOTMode=on", "MAINSTAY_KAFKA_PORT", "" + kafka);
         try (Node node = mainstay.start(strict, "start", "--data", "data")) {
+            assertLoadsCodecsFromTheInstallation(node, kafka, program);
             StockClientChecks.eureka(node);
             StockClientChecks.amqp(node, "guest", "guest");
             assertThat(mainstay.run("status", "--server", node.url())).contains("healthy");
@@ -103,6 +107,30 @@ class PackagesTest {
             assertThat(node.stop()).isEqualTo(143);
             assertThat(Files.readString(node.log())).contains("Mainstay " + version + " (");
         }
+    }
+
+    /// The temporary directory may be mounted `noexec`.
+    private static void assertLoadsCodecsFromTheInstallation(Node node, int kafkaPort, Path program)
+            throws IOException {
+        RequiredTools.require("kcat");
+        Path message = Files.writeString(workDirectory.resolve("message"), "x".repeat(5_000));
+        for (String codec : List.of("snappy", "zstd", "lz4")) {
+            ExternalCommandRunner.run(
+                    "kcat",
+                    "-P",
+                    "-b",
+                    "127.0.0.1:" + kafkaPort,
+                    "-t",
+                    "codecs",
+                    "-z",
+                    codec,
+                    message.toString());
+        }
+        assertThat(Files.readAllLines(Path.of("/proc/" + node.process().pid() + "/maps")))
+                .filteredOn(line -> line.matches(".*/lib(snappy|zstd-jni|lz4-java|netty).*"))
+                .anyMatch(line -> line.contains("snappy"))
+                .anyMatch(line -> line.contains("zstd"))
+                .allMatch(line -> line.contains(program.resolve("lib/native").toString()));
     }
 
     @Test
