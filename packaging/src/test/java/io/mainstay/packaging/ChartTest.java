@@ -154,7 +154,8 @@ class ChartTest {
     void podsOfAClusterHaveFullNamesAndWaitUntilTheyMayStop() throws IOException {
         RenderedChart chart =
                 RenderedChart.of(
-                        directory,
+                        "try",
+                        "--set",
                         "nodes=3,clusterSecret=0123456789abcdef0123,ipv6=true,mayStopSeconds=90");
         assertThat(chart.container().getEnv())
                 .extracting(variable -> variable.getName() + "=" + variable.getValue())
