@@ -164,4 +164,44 @@ class ClockStepTest {
             assertThat(listTime(node)).isGreaterThan(ahead);
         }
     }
+
+    @Test
+    void aClockThatWasBehindDoesNotAgeEarlierRecords() throws Exception {
+        FakeClock clock = new FakeClock(home);
+        try (NodeProcess node =
+                        NodeProcess.start(
+                                clock.wrap(JavaProcess.sameJava()),
+                                List.of(),
+                                home,
+                                "clock.gap-hold-seconds=0");
+                Admin admin = Admin.create(kafka(node))) {
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic("week", 1, (short) 1),
+                                    new NewTopic("instant", 1, (short) 1)
+                                            .configs(Map.of("retention.ms", "1"))))
+                    .all()
+                    .get();
+            clock.set("-30d");
+            Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == -30);
+            try (var producer =
+                    new KafkaProducer<>(
+                            kafka(node), new StringSerializer(), new StringSerializer())) {
+                producer.send(new ProducerRecord<>("week", "v")).get();
+                for (int pass = 0; pass < 2; pass++) {
+                    long offset =
+                            producer.send(new ProducerRecord<>("instant", 0, 1L, "k", "v"))
+                                    .get()
+                                    .offset();
+                    Conditions.await(
+                            "a pass of retention",
+                            TIMEOUT,
+                            () -> firstOffset(admin, "instant") > offset);
+                }
+            }
+            clock.set("+0");
+            Conditions.await("the correction", TIMEOUT, () -> daysAhead(node) == 0);
+            assertRetained(node);
+        }
+    }
 }

@@ -212,6 +212,7 @@ class DamagedGroupsTest {
                                     "--data",
                                     directory + "/restored/data");
             assertThat(restored.exitCode()).as("%s", restored).isZero();
+            assertThat(restored.toString()).contains("[" + group + "] may have corrupt messages");
         }
         try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("restored"))) {
             assertConsumes(node, 1, 1, 1_999);

@@ -201,6 +201,10 @@ class ImpairedNodeTest {
                 each.close();
             }
             assertServesCurrentState(one, two);
+            one.kill();
+            one.restart();
+            assertServesCurrentState(one, two);
+            assertThat(one.process().log()).contains("into memory only");
             disk.free();
             cluster.awaitHealth();
             Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);

@@ -182,6 +182,11 @@ class ConfigProtocolsTest {
                                                 + "/configfiles/json/pay/east/fx.DB")
                                 .body()
                                 .contains("east"));
+        documents.publish("loan/fx.db.properties", "b=own");
+        Conditions.await(
+                "an override in another letter case",
+                DEADLINE,
+                () -> apollo("/configfiles/json/loan/default/FX.db").toString().contains("own"));
         get("apollo", 404, "/configs/pay/default/application");
         get("apollo", 400, "/configs/pay:east/default/FX.db");
     }

@@ -164,6 +164,9 @@ public interface Journal extends AutoCloseable {
     /// that elections need. Any thread.
     boolean hasRoomToReplicate(int bytes);
 
+    /// Whether the disk has less free space than one segment takes. Any thread.
+    boolean isExhausted();
+
     /// Free disk space is below the watermark. Retry once space has been freed.
     final class JournalFullException extends RuntimeException {
         private static final long serialVersionUID = 1L;

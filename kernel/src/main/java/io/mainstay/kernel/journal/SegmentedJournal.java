@@ -543,6 +543,15 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public boolean isExhausted() {
+        try {
+            return disk.usableBytes() < segmentBytes;
+        } catch (IOException reportedByAppend) {
+            return false;
+        }
+    }
+
+    @Override
     public LatencyHistogram syncLatency() {
         return syncLatency;
     }

@@ -192,7 +192,11 @@ public final class ClusterTime implements Clock {
     }
 
     @Override
-    public long rewoundMs() {
+    public synchronized long rewoundMs() {
+        if (isAlone && machine.wallMs() < offsetMs + uptimeMs() - STEP_MS) {
+            // A caller may have seen the step already.
+            update();
+        }
         return rewoundMs;
     }
 

@@ -147,4 +147,9 @@ class ForwardingJournal implements Journal {
     public boolean hasRoomToReplicate(int bytes) {
         return journal.hasRoomToReplicate(bytes);
     }
+
+    @Override
+    public boolean isExhausted() {
+        return journal.isExhausted();
+    }
 }

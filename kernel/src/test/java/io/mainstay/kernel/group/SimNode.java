@@ -166,11 +166,11 @@ public final class SimNode {
                                         platform)) {
                             @Override
                             public boolean hasRoomToReplicate(int bytes) {
-                                return !isFull();
+                                return !isExhausted();
                             }
 
                             @Override
-                            public boolean isFull() {
+                            public boolean isExhausted() {
                                 return scheduler.now() < fullUntil;
                             }
                         });

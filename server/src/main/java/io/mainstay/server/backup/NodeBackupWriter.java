@@ -337,6 +337,15 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     }
 
     private BackupHeader header(Plan plan, boolean isTiered, String holdWarning) {
+        List<Integer> damaged =
+                groups.segments().acceptedDamage().stream()
+                        .filter(services.get(DataGroupsMachine.class).view().ids()::contains)
+                        .toList();
+        String damageWarning =
+                damaged.isEmpty()
+                        ? ""
+                        : "Raft groups %s may have corrupt messages, which an operator has accepted."
+                                .formatted(damaged);
         return new BackupHeader(
                 Instant.ofEpochMilli(platform.clock().wallMs())
                         .truncatedTo(ChronoUnit.SECONDS)
@@ -347,7 +356,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                 sources.stream().mapToInt(each -> each.size().segmentBytes()).max().orElseThrow(),
                 sources.stream().mapToLong(each -> each.size().bytes()).sum(),
                 plan.isAlone,
-                (plan.warning + " " + holdWarning).strip(),
+                ((plan.warning + " " + holdWarning).strip() + " " + damageWarning).strip(),
                 plan.conversion.newIds(),
                 isTiered);
     }

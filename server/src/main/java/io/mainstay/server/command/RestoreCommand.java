@@ -135,14 +135,16 @@ public final class RestoreCommand implements Callable<Integer> {
                 InputStream backup = open(source)) {
             NodeConfig config = options.loadFor(trial.path());
             BackupRestorer.restoreInto(trial.path(), backup, file.toString());
-            requirePresent(config, RestoreVerifier.verify(config).evictedSegments());
+            requirePresent(config, RestoreVerifier.verify(config).evictedSegments(), true);
         }
     }
 
-    private static void requirePresent(NodeConfig config, List<RemoteSegment> segments)
+    private static void requirePresent(
+            NodeConfig config, List<RemoteSegment> segments, boolean readsContent)
             throws IOException {
         try (S3ObjectStore store = ObjectStoreSettings.open(config.values()).orElse(null)) {
-            TieredObjectsCheck.requirePresent(store == null ? null : retrying(store), segments);
+            TieredObjectsCheck.requirePresent(
+                    store == null ? null : retrying(store), segments, readsContent);
         }
     }
 
@@ -166,7 +168,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Map<String, Object> fields = fields(header);
         try {
-            requirePresent(config, contents.evictedSegments());
+            requirePresent(config, contents.evictedSegments(), false);
         } catch (IOException e) {
             fields.put("warning", (header.warning() + " " + e.getMessage()).strip());
         }

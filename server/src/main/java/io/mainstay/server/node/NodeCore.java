@@ -533,7 +533,10 @@ public record NodeCore(
         return !journal.hasFailed()
                 && groups.hosted().stream()
                         .filter(this::isEssential)
-                        .allMatch(group -> group.status().role().hasLeader());
+                        .allMatch(
+                                group ->
+                                        group.status().role().hasLeader()
+                                                && (group.info().isData() || !group.isOutdated()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicView;
@@ -27,15 +28,18 @@ final class RetentionEnforcer {
 
     private final Map<Integer, PartitionRaftGroup> groups;
     private final Supplier<TopicsView> topics;
+    private final Clock clock;
     private final BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks;
 
     /// @param storeMarks stores new marks, by partition; a lost mark is set again in the next run
     RetentionEnforcer(
             Map<Integer, PartitionRaftGroup> groups,
             Supplier<TopicsView> topics,
+            Clock clock,
             BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks) {
         this.groups = groups;
         this.topics = topics;
+        this.clock = clock;
         this.storeMarks = storeMarks;
     }
 
@@ -70,7 +74,8 @@ final class RetentionEnforcer {
         // Read after the view, so that all of the view's records arrived before this time.
         long nowMs = group.group().timeMs();
         if (RetentionRules.needsMark(topic, view, nowMs)) {
-            marks.put(partition, new ArrivalMark(view.end(), nowMs));
+            // After a step back, the records may have arrived later than the clock now says.
+            marks.put(partition, new ArrivalMark(view.end(), nowMs + clock.rewoundMs()));
         }
         long start = RetentionRules.retainedFrom(topic, view, group.group().retentionTimeMs());
         if (start > view.start()) {

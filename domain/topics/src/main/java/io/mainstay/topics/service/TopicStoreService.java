@@ -196,7 +196,11 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         .every(
                                 "mainstay-topic-retention",
                                 RETENTION_INTERVAL,
-                                new RetentionEnforcer(groups, topics::view, changes::storeMarks)
+                                new RetentionEnforcer(
+                                                groups,
+                                                topics::view,
+                                                platform.clock(),
+                                                changes::storeMarks)
                                         ::run);
         this.compaction = new CompactionScheduler(groups, topics::view);
         this.compactionTask =

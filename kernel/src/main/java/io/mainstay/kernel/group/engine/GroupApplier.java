@@ -163,6 +163,30 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         publish();
     }
 
+    /// Loads a leader's snapshot that the disk has no room for, unless the state is newer.
+    private void restore(RemoteState remote) throws IOException {
+        if (remote.id.offset() <= nextOffset) {
+            return;
+        }
+        applyingOffset = -1;
+        snapshotScheduler.onRestoring();
+        SnapshotStore.State state = SnapshotStore.readState(remote.content(), machines::restore);
+        snapshotScheduler.onRestored(state.machineBytes());
+        largeCommandReader.discard();
+        aheadFrom = aheadFrom < 0 ? nextOffset : aheadFrom;
+        lastTimeMs = state.timeMs();
+        time.onEntryApplied(lastTimeMs, false);
+        entryBytes = state.entryBytes();
+        nextOffset = remote.id.offset();
+        lastEpoch = remote.id.epoch();
+        group.applied = nextOffset - 1;
+        publish();
+        LOG.info(
+                "Raft group {} has loaded its leader's snapshot at offset {} into memory only",
+                group.name,
+                nextOffset);
+    }
+
     /// Publishes the applied state. After a rebuild the old views remain until the applied offset
     /// has caught up with them, so readers never see the state go back.
     private void publish() {
@@ -195,8 +219,15 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         if (nextOffset < log.startOffset()) {
             restore();
         }
+        if (group.remoteTail.received() instanceof RemoteState state) {
+            try {
+                restore(state);
+            } finally {
+                group.remoteTail.onLoaded(state);
+            }
+        }
         boolean more = applyBatches(Long.MAX_VALUE);
-        if (aheadFrom >= 0 || group.remoteTail.hasBatches()) {
+        if (aheadFrom >= 0 || group.remoteTail.hasInput()) {
             releaseAppliedTail();
         }
         if (payloads.isEvictionDue()) {
@@ -258,7 +289,7 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
                 || group.newerFormat() != null
                 || nextOffset < log.startOffset()
                 || aheadFrom >= 0
-                || group.remoteTail.hasBatches()) {
+                || group.remoteTail.hasInput()) {
             return true;
         }
         if (nextOffset >= log.committedEnd()) {
@@ -578,6 +609,11 @@ public final class GroupApplier implements RelocationSource, SealingSource, Snap
         return from < log.startOffset() || !group.isActiveLeader()
                 ? null
                 : CommittedBatches.select(log, group.journal, from, nextOffset);
+    }
+
+    @Override
+    public ByteBuffer readState(OffsetAndEpoch snapshot, long position) throws IOException {
+        return snapshots.readStateChunk(snapshot, position);
     }
 
     @Override

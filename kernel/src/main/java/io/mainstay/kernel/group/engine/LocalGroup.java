@@ -416,7 +416,10 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         // still catching up.
         return follows
                 && (info.kind() == GroupKind.DATA
-                        || log.hasLeaderHighWatermark() && applied + 1 >= log.committedEnd());
+                        || (remoteTail.isFollowing()
+                                ? remoteTail.hasCaughtUp()
+                                : log.hasLeaderHighWatermark()
+                                        && applied + 1 >= log.committedEnd()));
     }
 
     /// Whether this replica is the leader and has applied all earlier terms. Leader timestamps and

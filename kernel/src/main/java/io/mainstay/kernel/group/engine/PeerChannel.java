@@ -303,16 +303,15 @@ final class PeerChannel implements NetworkChannel {
     /// Whether the snapshot's payloads and files are stored locally, so that the snapshot itself
     /// may be fetched.
     private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
+        var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
+        OffsetAndEpoch id = new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch());
         if (group.info.kind() != GroupKind.DATA) {
-            // A snapshot that does not fit would fence a replica that still serves.
-            return !(group.remoteTail.isFollowing() && group.journal.isFull());
+            return !group.remoteTail.defersSnapshot(id);
         }
         if (group.installDeferrals.get() > 0) {
             return false;
         }
-        var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
-        return snapshotFetcher.prepare(
-                new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
+        return snapshotFetcher.prepare(id, node);
     }
 
     /// Runs before the engine is polled; returns the nanoseconds until the next call is due.

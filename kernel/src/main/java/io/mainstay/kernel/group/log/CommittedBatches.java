@@ -9,7 +9,7 @@ import java.util.List;
 
 /// Consecutive batches that another replica has requested outside of raft.
 public record CommittedBatches(List<BatchRef> batches, Journal journal) {
-    private static final int MAX_BYTES = 512 << 10;
+    public static final int MAX_BYTES = 512 << 10;
 
     /// Selects the batches of one response, but at least one if there is any.
     ///

@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -45,6 +47,7 @@ public final class SegmentMaintenance {
     private final SegmentScrubber scrubber;
     private final ConversionGuard conversion;
     private final List<Lane> lanes;
+    private final Set<Integer> acceptedDamage = new ConcurrentSkipListSet<>();
     private final LongAdder sealedBytes = new LongAdder();
     private final LongAdder rewrittenBytes = new LongAdder();
     private final LongAdder repairs = new LongAdder();
@@ -198,10 +201,16 @@ public final class SegmentMaintenance {
 
     /// See [TransferDamage#accept]. Returns false if this node has no replica of the group.
     public boolean acceptDamage(int group) {
+        acceptedDamage.add(group);
         List<SealingSource> found =
                 sources.get().stream().filter(source -> source.owner().id() == group).toList();
         found.forEach(source -> source.payloads().segments().transferDamage().accept());
         return !found.isEmpty();
+    }
+
+    /// Returns the groups, on any node, whose damage was accepted while this process ran.
+    public List<Integer> acceptedDamage() {
+        return List.copyOf(acceptedDamage);
     }
 
     /// Returns the size of all sealed segments.

@@ -36,6 +36,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     ///           and ignores the snapshot id
     /// SEGMENTS  like PAYLOADS, from format level 5 → see SegmentTransfer
     /// LOG       position (4) → committed batches from the header's offset, less that many bytes
+    /// STATE     position (4) → the size of the snapshot's state file (8) | its bytes from that position
     /// ```
     /// An empty response means that the snapshot is deleted or is not the latest.
     public static final byte LENGTH = 1;
@@ -46,8 +47,9 @@ public final class SnapshotServer implements BulkLink.Handler {
     public static final byte REPAIR = 5;
     public static final byte SEGMENTS = 6;
     public static final byte LOG = 7;
+    public static final byte STATE = 8;
 
-    private static final int CHUNK_BYTES = 512 << 10;
+    static final int CHUNK_BYTES = 512 << 10;
 
     static final int HEADER_BYTES = 1 + 4 + 8 + 4;
 
@@ -108,6 +110,11 @@ public final class SnapshotServer implements BulkLink.Handler {
                 .flip();
     }
 
+    /// Encodes a request for [#STATE].
+    public static ByteBuffer stateRequest(int group, OffsetAndEpoch snapshot, int position) {
+        return requestHeader(STATE, group, snapshot, Integer.BYTES).putInt(position).flip();
+    }
+
     /// Encodes a request for [#REPAIR].
     public static ByteBuffer repairRequest(int group, long from, long to, int max) {
         return requestHeader(
@@ -138,6 +145,10 @@ public final class SnapshotServer implements BulkLink.Handler {
                             request.getLong(),
                             request.getInt());
             case LOG -> batches(replica, snapshot.offset(), request.getInt());
+            case STATE -> {
+                int position = request.getInt();
+                yield readAsync(() -> replica.snapshotSource().readState(snapshot, position));
+            }
             case FILES -> files(replica, snapshot);
             case FILE -> {
                 FieldReader in = new FieldReader(request);

@@ -9,6 +9,7 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 
 /// The applied state of one raft group, as the [SnapshotServer] serves it to other replicas. Apply
@@ -29,6 +30,9 @@ public interface SnapshotSource {
 
     /// Like [#selectForTransfer], for a replica that stores the payloads in sealed segments.
     SegmentTransfer.@Nullable Selection selectForSegments(long from, long to, long span);
+
+    /// See [SnapshotStore#readStateChunk]. Any thread.
+    ByteBuffer readState(OffsetAndEpoch snapshot, long position) throws IOException;
 
     /// Selects applied batches, starting with the one that contains an offset.
     ///

@@ -282,6 +282,32 @@ public final class SnapshotStore implements SnapshotManifests {
                         + ": the raft group's state cannot be loaded; restore the file from a backup");
     }
 
+    /// Like the other `readState`, for the content of another replica's state file.
+    public static State readState(ByteBuffer file, Consumer<StoredInput> machines)
+            throws IOException {
+        if (!hasValidChecksum(StoredInput.of(file.duplicate()))) {
+            throw new IOException("the snapshot that the leader has sent is corrupt");
+        }
+        StoredInput in = StoredInput.of(file.slice(0, file.remaining() - Integer.BYTES));
+        State state = new State(in.getLong(), in.getLong(), in.remaining());
+        machines.accept(in);
+        return state;
+    }
+
+    /// Returns the size of a state file (8 bytes), and then a part of it.
+    public ByteBuffer readStateChunk(OffsetAndEpoch id, long position) throws IOException {
+        try (Disk.File file = disk.open(name(id, STATE), false)) {
+            ByteBuffer chunk =
+                    ByteBuffer.allocate(
+                            (int) Math.min(SnapshotServer.CHUNK_BYTES, file.size() - position));
+            file.read(chunk, position);
+            return ByteBuffer.allocate(Long.BYTES + chunk.position())
+                    .putLong(file.size())
+                    .put(chunk.flip())
+                    .flip();
+        }
+    }
+
     private static boolean hasValidChecksum(StoredInput file) {
         StoredInput content = file.split(file.remaining() - Integer.BYTES);
         CRC32C crc = new CRC32C();

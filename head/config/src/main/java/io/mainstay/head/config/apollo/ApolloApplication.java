@@ -7,7 +7,6 @@ import io.mainstay.configuration.api.DocumentReader;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -65,21 +64,20 @@ record ApolloApplication(
         return owners(name).flatMap(owner -> candidates(owner, name)).toList();
     }
 
-    /// Ignores letter case only if the exact name has no document.
-    private UnaryOperator<DocumentKey> spelling(DocumentReader reader, String name) {
-        return keys(name).stream().anyMatch(key -> reader.resolve(key, client) != null)
-                ? key -> key
-                : key -> names.resolve(reader, key);
+    /// Returns an owner's candidates, in another letter case only if the exact name has no document.
+    private Stream<DocumentKey> stored(DocumentReader reader, String owner, String name) {
+        return candidates(owner, name).anyMatch(key -> reader.resolve(key, client) != null)
+                ? candidates(owner, name)
+                : candidates(owner, name).map(key -> names.resolve(reader, key));
     }
 
     /// Returns the public document and then the application's own, as far as they exist.
     List<Document> documents(DocumentReader reader, String name) {
-        UnaryOperator<DocumentKey> spelling = spelling(reader, name);
+
         return owners(name)
                 .flatMap(
                         owner ->
-                                candidates(owner, name)
-                                        .map(spelling)
+                                stored(reader, owner, name)
                                         .map(key -> reader.resolve(key, client))
                                         .filter(Objects::nonNull)
                                         .limit(1))
@@ -88,8 +86,8 @@ record ApolloApplication(
 
     /// Returns the same id on every node, or -1 for a namespace that was never published.
     long notificationId(DocumentReader reader, String name) {
-        return keys(name).stream()
-                .map(spelling(reader, name))
+        return owners(name)
+                .flatMap(owner -> stored(reader, owner, name))
                 .mapToLong(reader::lastChange)
                 .filter(revision -> revision > 0)
                 .max()
