@@ -3,10 +3,12 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.network.TestHost;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -182,12 +184,13 @@ class ClockStepTest {
                                             .configs(Map.of("retention.ms", "1"))))
                     .all()
                     .get();
-            clock.set("-30d");
-            Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == -30);
+
             try (var producer =
                     new KafkaProducer<>(
                             kafka(node), new StringSerializer(), new StringSerializer())) {
                 producer.send(new ProducerRecord<>("week", "v")).get();
+                clock.set("-30d");
+                Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == -30);
                 for (int pass = 0; pass < 2; pass++) {
                     long offset =
                             producer.send(new ProducerRecord<>("instant", 0, 1L, "k", "v"))
@@ -202,6 +205,28 @@ class ClockStepTest {
             clock.set("+0");
             Conditions.await("the correction", TIMEOUT, () -> daysAhead(node) == 0);
             assertRetained(node);
+        }
+    }
+
+    @Test
+    void oneClockThatIsWrongAtBootKeepsNoNodeOutOfItsCluster() throws Exception {
+        FakeClock clock = new FakeClock(home.resolve("clock"));
+        Path java = clock.wrap(JavaProcess.sameJava());
+        TestHost local = TestHost.local();
+        List<TestHost> hosts =
+                List.of(
+                        TestHost.local(),
+                        TestHost.local(),
+                        new TestHost(java, local.flags(), local.address(), local.peerAddress()));
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(JavaProcess.sameClasspath(), home, hosts, _ -> List.of())) {
+            NodeProcess node = cluster.nodes().getLast();
+            for (String offset : List.of("-30d", "+4000d", "+0")) {
+                node.kill();
+                clock.set(offset);
+                node.restart();
+                assertThat(daysAhead(node)).as(offset).isZero();
+            }
         }
     }
 }

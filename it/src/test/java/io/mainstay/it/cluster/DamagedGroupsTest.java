@@ -161,6 +161,9 @@ class DamagedGroupsTest {
                 try (FileChannel file =
                         FileChannel.open(segments(node).getFirst(), StandardOpenOption.WRITE)) {
                     file.write(ByteBuffer.allocate(8), RECORD_BYTES / 2);
+                    // The other node has this one intact.
+                    file.write(
+                            ByteBuffer.allocate(8), node * 10L * RECORD_BYTES + RECORD_BYTES / 2);
                 }
             }
             cluster.join();
@@ -186,7 +189,7 @@ class DamagedGroupsTest {
                                     .matches(
                                             "(?s).*copy-blocked.*Raft group "
                                                     + group
-                                                    + ": .*1\\.sealed.*"));
+                                                    + ": .*sealed.*"));
             assertThat(cluster.voters(group)).doesNotContain(4);
 
             assertThat(cluster.tryCli("accept-damage 999 --yes").exitCode()).isNotZero();
@@ -194,14 +197,18 @@ class DamagedGroupsTest {
             cluster.awaitBalanced();
             assertThat(cluster.voters(group)).containsExactly(1, 2, 4);
             Path backup = directory.resolve("backup");
-            CliRunner.Result saved =
-                    new InProcessCli(Map.of())
-                            .run(
-                                    "backup",
-                                    backup.toString(),
-                                    "--server",
-                                    cluster.node(4).httpUrl());
-            assertThat(saved.exitCode()).as("%s", saved).isZero();
+            Conditions.await(
+                    "a backup",
+                    TIMEOUT,
+                    () ->
+                            new InProcessCli(Map.of())
+                                            .run(
+                                                    "backup",
+                                                    backup.toString(),
+                                                    "--server",
+                                                    cluster.node(1).httpUrl())
+                                            .exitCode()
+                                    == 0);
             cluster.running().forEach(NodeProcess::kill);
             CliRunner.Result restored =
                     new CliRunner(directory)

@@ -11,13 +11,14 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 
 /// The CA that issues the certificates of a cluster's nodes. It is stored in the metadata raft
 /// group `meta`, so each node has it and renews its own certificate.
@@ -52,20 +53,41 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
     /// Issues a new private key and certificate for a node.
     public PeerKeys issueKeys(String cluster, int node, Instant now)
             throws GeneralSecurityException {
-        KeyPair pair = generateKeyPair();
-        return new PeerKeys(
-                certify(pair.getPublic(), cluster, node, now), pair.getPrivate(), certificate);
+        return issueKeys(cluster, node, now, now.plus(NODE_VALIDITY));
     }
 
-    private X509Certificate certify(PublicKey publicKey, String cluster, int node, Instant now)
+    /// Like [#issueKeys], for a node whose clock may be wrong: the certificate is also valid whenever
+    /// the old one is.
+    PeerKeys extendKeys(String cluster, int node, Instant now, X509Certificate old)
             throws GeneralSecurityException {
-        return CertificateIssuer.issueNodeCertificate(
-                this,
-                publicKey,
-                PeerKeys.nameOf(cluster, node),
-                "node " + node,
-                now,
-                now.plus(NODE_VALIDITY));
+        return issueKeys(
+                cluster,
+                node,
+                Collections.min(List.of(now, old.getNotBefore().toInstant())),
+                Collections.max(List.of(now.plus(NODE_VALIDITY), old.getNotAfter().toInstant())));
+    }
+
+    private PeerKeys issueKeys(String cluster, int node, Instant from, Instant to)
+            throws GeneralSecurityException {
+        KeyPair pair = generateKeyPair();
+        return new PeerKeys(
+                CertificateIssuer.issueNodeCertificate(
+                        this,
+                        pair.getPublic(),
+                        PeerKeys.nameOf(cluster, node),
+                        "node " + node,
+                        from,
+                        to),
+                pair.getPrivate(),
+                certificate);
+    }
+
+    /// Whether a certificate was issued while the clock was far ahead.
+    static boolean isValidTooLong(PeerKeys keys, Instant now) {
+        return keys.certificate()
+                .getNotAfter()
+                .toInstant()
+                .isAfter(now.plus(NODE_VALIDITY).plus(RENEW_BEFORE_EXPIRY));
     }
 
     /// Whether a node should renew its keys.

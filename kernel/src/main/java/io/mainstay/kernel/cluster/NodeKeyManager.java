@@ -74,7 +74,7 @@ final class NodeKeyManager {
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
-        link.enableTls(newKeys);
+        link.enableTls(newKeys, platform.clock());
     }
 
     /// Installs temporary keys if the node has none, so that it can serve TLS before it has a
@@ -110,7 +110,9 @@ final class NodeKeyManager {
 
     /// Whether the CA expires soon and must be rotated.
     synchronized boolean isCaExpiring() {
-        return keys != null && ClusterCa.needsRotation(keys.authority(), now());
+        return keys != null
+                && platform.clock().isTrusted()
+                && ClusterCa.needsRotation(keys.authority(), now());
     }
 
     /// Returns the fingerprints of the CAs that this node trusts. The first one issued its
@@ -129,7 +131,11 @@ final class NodeKeyManager {
     /// node has lost its own.
     synchronized void renew(ClusterMembers members, RaftGroups groups) {
         PeerKeys current = keys;
-        boolean due = current != null && ClusterCa.needsRenewal(current, now());
+        boolean due =
+                current != null
+                        && (ClusterCa.needsRenewal(current, now())
+                                || platform.clock().isTrusted()
+                                        && ClusterCa.isValidTooLong(current, now()));
         if (members == lastCheckedMembers && current != null && !due) {
             return;
         }
@@ -188,7 +194,10 @@ final class NodeKeyManager {
 
     private PeerKeys issueKeys(ClusterCa ca, RaftGroups groups) throws GeneralSecurityException {
         LOG.info("Issued a new peer certificate for this node");
-        return ca.issueKeys(groups.clusterId(), groups.nodeId(), now());
+        PeerKeys current = keys;
+        return current == null || platform.clock().isTrusted()
+                ? ca.issueKeys(groups.clusterId(), groups.nodeId(), now())
+                : ca.extendKeys(groups.clusterId(), groups.nodeId(), now(), current.certificate());
     }
 
     Instant now() {

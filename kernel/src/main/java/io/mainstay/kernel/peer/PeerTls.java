@@ -1,5 +1,6 @@
 package io.mainstay.kernel.peer;
 
+import io.mainstay.platform.Clock;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -30,14 +31,15 @@ final class PeerTls {
     private final SslContext serverContext;
     private final SslContext clientContext;
 
-    PeerTls(PeerKeys keys) throws IOException {
+    PeerTls(PeerKeys keys, Clock clock) throws IOException {
+        PeerTrustManager trust = new PeerTrustManager(keys.trustedCas(), clock);
         try {
             // A joining node has no certificate yet. Its hello decides what it may send.
             serverContext =
                     SslContextBuilder.forServer(keys.key(), keys.certificate(), keys.authority())
                             .sslProvider(PROVIDER)
                             .protocols(PROTOCOL)
-                            .trustManager(keys.trustedCas())
+                            .trustManager(trust)
                             .clientAuth(ClientAuth.OPTIONAL)
                             .build();
             // Nodes are identified by their ids, not by their addresses.
@@ -46,7 +48,7 @@ final class PeerTls {
                             .keyManager(keys.key(), keys.certificate(), keys.authority())
                             .sslProvider(PROVIDER)
                             .protocols(PROTOCOL)
-                            .trustManager(keys.trustedCas())
+                            .trustManager(trust)
                             .endpointIdentificationAlgorithm("")
                             .build();
         } catch (SSLException | IllegalArgumentException e) {

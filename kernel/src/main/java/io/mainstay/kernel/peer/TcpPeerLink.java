@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.ShardLayout;
+import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -114,8 +115,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// Enables mutual TLS for new connections. Called again after a certificate renewal.
     ///
     /// @throws IOException if the key or certificate is unusable
-    public void enableTls(PeerKeys keys) throws IOException {
-        tls = new PeerTls(keys);
+    public void enableTls(PeerKeys keys, Clock clock) throws IOException {
+        tls = new PeerTls(keys, clock);
     }
 
     /// Sets this node's identity. Connections from members are rejected until then.

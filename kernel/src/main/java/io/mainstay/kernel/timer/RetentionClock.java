@@ -72,7 +72,7 @@ public final class RetentionClock {
         return state.gapMs == 0
                 ? Optional.empty()
                 : Optional.of(
-                        "The time advanced by %.1f hours at once, by a step of the clock or by downtime. For another %.1f hours, retention ignores that gap and no backup is pruned. If the clock is right, 'mainstay cluster confirm-time' ends the wait"
+                        "The time advanced by %.1f hours at once, by a step of the clock or by downtime. For another %.1f hours, retention ignores that gap and no backup is pruned. If the clock is right, 'mainstay cluster confirm-time' ends the wait; data from before the gap then counts as that much older"
                                 .formatted(
                                         state.gapMs / HOUR_MS, (holdMs - state.heldMs) / HOUR_MS));
     }

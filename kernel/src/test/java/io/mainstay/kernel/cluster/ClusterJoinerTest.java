@@ -8,6 +8,7 @@ import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.platform.real.SystemClock;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,7 @@ class ClusterJoinerTest {
         BootstrapEndpoint starting = new BootstrapEndpoint(new MembersMachine());
         AtomicInteger requests = new AtomicInteger();
         try (TcpPeerLink member = new TcpPeerLink(platform.threads())) {
-            member.enableTls(ca.issueKeys("cluster", 1, Instant.now()));
+            member.enableTls(ca.issueKeys("cluster", 1, Instant.now()), new SystemClock());
             member.joinCalls()
                     .serve(
                             CallKind.CLUSTER,

@@ -66,6 +66,7 @@ final class PlacementSimulation implements SimWorkload {
             int redirects,
             int left,
             int lost,
+            int lostTargets,
             long acknowledged) {}
 
     private record Meta(MembersMachine members, DataGroupsMachine groups) {}
@@ -89,6 +90,8 @@ final class PlacementSimulation implements SimWorkload {
     private int invited = 1;
     private int started;
     private int departures;
+    private int lostTargets;
+    private boolean losesTarget;
 
     /// The node that is leaving or lost, and still a member; 0 for none.
     private int departing;
@@ -111,8 +114,19 @@ final class PlacementSimulation implements SimWorkload {
 
     /// @throws SimulationFailure if an invariant is violated
     static Summary run(long seed, int nodes, int chaosMs, IntentBug bug) {
+        return run(seed, new PlacementSimulation(seed, nodes, chaosMs, bug));
+    }
+
+    /// Like [#run], but the only node that departs is the target of a single-replica move.
+    static Summary runLosingATarget(long seed) {
+        PlacementSimulation simulation = new PlacementSimulation(seed, 6, 20_000, IntentBug.NONE);
+        simulation.losesTarget = true;
+        return run(seed, simulation);
+    }
+
+    private static Summary run(long seed, PlacementSimulation simulation) {
         try (QuietLog quiet = new QuietLog()) {
-            return new PlacementSimulation(seed, nodes, chaosMs, bug).run();
+            return simulation.run();
         } catch (SimulationFailure e) {
             throw new SimulationFailure("seed %d: %s".formatted(seed, e.getMessage()), e);
         }
@@ -148,6 +162,7 @@ final class PlacementSimulation implements SimWorkload {
                 checker.redirects,
                 members.former().size() - lost.size(),
                 lost.size(),
+                lostTargets,
                 simulation.checker.counts.acknowledged);
     }
 
@@ -171,6 +186,7 @@ final class PlacementSimulation implements SimWorkload {
             }
             readMeta();
             checker.check(intent, running());
+            loseTargetOfMove();
         }
         for (int group : intent.ids()) {
             if (!clients.containsKey(group)) {
@@ -297,19 +313,51 @@ final class PlacementSimulation implements SimWorkload {
 
     /// Lets nodes leave and be lost in turn.
     private void depart() {
-        if (departing != 0 || members.byNode().size() <= MIN_MEMBERS) {
+        if (losesTarget || departing != 0 || members.byNode().size() <= MIN_MEMBERS) {
             return;
         }
         departing = randomMember();
-        if (departures++ % 2 == 0 && leavesQuorums(departing)) {
+        if (departures++ % 2 == 0 && leavesQuorums(departing, 0)) {
             lost.add(departing);
             simulation.setAbsent(departing, true);
         }
     }
 
+    /// Loses the target of a single-replica move while both nodes vote. The source still leads, so it
+    /// has every acknowledged write, and must continue alone.
+    private void loseTargetOfMove() {
+        if (!losesTarget
+                || departing != 0
+                || lostTargets > 0
+                || simulation.isHealed()
+                || members.byNode().size() <= MIN_MEMBERS) {
+            return;
+        }
+        for (DataGroup group : intent.byId().values()) {
+            if (group.factor() == 1 && group.outgoing().size() == 1) {
+                SimNode source = simulation.node(group.outgoing().getFirst());
+                int target = group.replicas().getFirst();
+                if (source.hosts(group.id())
+                        && source.group(group.id()).isActiveLeader()
+                        && source.group(group.id()).status().voters().size() == 2
+                        && simulation.node(target).hosts(group.id())
+                        && simulation.node(target).group(group.id()).term()
+                                <= source.group(group.id()).term()
+                        && leavesQuorums(target, group.id())) {
+                    lostTargets++;
+                    departing = target;
+                    lost.add(target);
+                    simulation.setAbsent(target, true);
+                    return;
+                }
+            }
+        }
+    }
+
     /// Whether every group survives the loss of the node, except those with their only replica there.
-    private boolean leavesQuorums(int node) {
+    private boolean leavesQuorums(int node, int exceptGroup) {
         return groupsOn(node)
+                        .filter(group -> group.id() != exceptGroup)
                         .allMatch(
                                 group ->
                                         group.factor() == 1

@@ -29,6 +29,19 @@ class PlacementSimulationTest {
         run(30, 16_000, 3);
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void groupWhoseMoveLosesItsTargetContinuesAtItsSource() {
+        assertThat(
+                        IntStream.rangeClosed(1, 8)
+                                .map(
+                                        seed ->
+                                                PlacementSimulation.runLosingATarget(seed)
+                                                        .lostTargets())
+                                .sum())
+                .isPositive();
+    }
+
     private static void run(int nodes, int chaosMs, int seeds) {
         long first = Long.getLong("mainstay.seed", 1);
         int count =

@@ -11,6 +11,7 @@ import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.engine.QuorumLostException;
 import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
@@ -409,7 +410,8 @@ public final class SimNode {
         if (cause instanceof SimulationFailure found) {
             throw found;
         }
-        if (!(cause instanceof InjectedFault) && !group.isRemoved()) {
+        if (!(cause instanceof InjectedFault || cause instanceof QuorumLostException)
+                && !group.isRemoved()) {
             throw new SimulationFailure(
                     "group %d of node %d is fenced: %s".formatted(group.id(), id, cause), cause);
         }

@@ -8,6 +8,7 @@ import io.mainstay.kernel.cluster.ClusterCa;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.real.FileDisk;
+import io.mainstay.platform.real.SystemClock;
 import io.mainstay.platform.real.SystemThreads;
 
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ class PeerSecurityTest {
         TcpPeerLink link = new TcpPeerLink(threads);
         links.add(link);
         if (keys != null) {
-            link.enableTls(keys);
+            link.enableTls(keys, new SystemClock());
         }
         link.start(
                 node,
@@ -105,7 +106,7 @@ class PeerSecurityTest {
         await().atMost(LONG).until(() -> reaches(one, 2) && reaches(two, 1));
         await().atMost(LONG).until(() -> frames.get() >= 2);
         // The next connection uses the renewed certificate.
-        two.enableTls(keys(2));
+        two.enableTls(keys(2), new SystemClock());
         one.connect(Map.of());
         one.connect(Map.of(2, ofTwo));
         await().atMost(LONG).until(() -> reaches(one, 2));

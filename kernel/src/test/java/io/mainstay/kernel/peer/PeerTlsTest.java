@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.cluster.ClusterCa;
+import io.mainstay.platform.real.SystemClock;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
@@ -55,8 +56,14 @@ class PeerTlsTest {
     }
 
     private void handshake(PeerKeys ofServer, PeerKeys ofClient) throws Exception {
-        server.pipeline().addLast(new PeerTls(ofServer).serverHandler(server, PeerLimits.DEFAULT));
-        client.pipeline().addLast(new PeerTls(ofClient).clientHandler(client, PeerLimits.DEFAULT));
+        server.pipeline()
+                .addLast(
+                        new PeerTls(ofServer, new SystemClock())
+                                .serverHandler(server, PeerLimits.DEFAULT));
+        client.pipeline()
+                .addLast(
+                        new PeerTls(ofClient, new SystemClock())
+                                .clientHandler(client, PeerLimits.DEFAULT));
         while (!client.outboundMessages().isEmpty()) {
             transfer(client, server);
             transfer(server, client);

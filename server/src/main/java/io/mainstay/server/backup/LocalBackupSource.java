@@ -91,6 +91,11 @@ final class LocalBackupSource implements BackupSource {
     private void onCorrupt(int group, SealedSegment segment, String error) throws IOException {
         SegmentStore store = segments.stores().open(group);
         store.scrub(segment, 0, Long.MAX_VALUE);
+        if (store.transferDamage().isAccepted() && !store.isBeyondRepair(segment)) {
+            throw new IOException(
+                    error
+                            + ". Retry in a minute, when the node has repaired what other replicas have");
+        }
         if (!store.transferDamage().isAccepted()) {
             throw new IOException(
                     "%s. Retry once 'mainstay status' no longer reports it, or after 'mainstay cluster accept-damage %d'"

@@ -570,7 +570,7 @@ public final class JournalPayloadStore implements PayloadStore {
         return reader.read(address, bytes, false);
     }
 
-    /// Returns the unverified bytes of a corrupt payload if the journal's batch still locates them,
+    /// Returns the unverified bytes of a corrupt payload if they can still be located,
     /// else zeros.
     public ByteBuffer remainsOf(long address, int bytes) {
         return reader.remainsOf(address, bytes);

@@ -103,7 +103,7 @@ final class PayloadReader {
         ByteBuffer remains =
                 journalRecord instanceof PayloadExtent extent
                         ? extent.sliceUnchecked(journal, address, bytes)
-                        : null;
+                        : segments.remainsOf(address, bytes);
         return remains != null ? remains : ByteBuffer.allocate(bytes);
     }
 

@@ -166,7 +166,7 @@ public final class PayloadRepair {
                             .toCompletableFuture()
                             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 } catch (ExecutionException e) {
-                    if (attempt == MAX_ATTEMPTS) {
+                    if (attempt == MAX_ATTEMPTS || peers.versionsOf(node) == null) {
                         throw e;
                     }
                     TimeUnit.MILLISECONDS.sleep(RETRY_MS);

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,6 +71,7 @@ final class SegmentCleaner {
     /// The segments below the snapshot at the last check, by class and in address order.
     private Map<Long, List<SealedSegment>> byClass = Map.of();
 
+    private final Set<SealedSegment> repairAttempts = new HashSet<>();
     private long appliedOffset;
     private long checkAt;
     private volatile long garbageBytes;
@@ -264,7 +266,10 @@ final class SegmentCleaner {
     }
 
     private CompletableFuture<?> repair(SealedSegment segment) {
-        return rewrite(List.of(segment))
+        // Only after a failure, so that a transient read error marks nothing.
+        boolean inPart = !repairAttempts.add(segment);
+        return LivePayloadScan.ofSegment(steps, source, segment)
+                .thenCompose(live -> replace(List.of(segment), LivePayload.sorted(live), inPart))
                 .thenRun(
                         () -> {
                             repairs.increment();
@@ -287,8 +292,21 @@ final class SegmentCleaner {
     }
 
     private CompletableFuture<Void> replace(List<SealedSegment> segments, List<LivePayload> live) {
-        return new SegmentCopy(steps, source, live, batch -> store.replace(segments, batch))
-                .start()
+        return replace(segments, live, false);
+    }
+
+    private CompletableFuture<Void> replace(
+            List<SealedSegment> segments, List<LivePayload> live, boolean repairsInPart) {
+        SegmentCopy copy =
+                new SegmentCopy(steps, source, live, batch -> store.replace(segments, batch))
+                        .repairsInPart(repairsInPart);
+        return copy.start()
+                .whenComplete(
+                        (_, _) -> {
+                            if (copy.isBeyondRepair()) {
+                                segments.forEach(store::onBeyondRepair);
+                            }
+                        })
                 .thenAccept(rewrittenBytes::add)
                 .whenComplete(
                         (_, _) ->
@@ -303,5 +321,6 @@ final class SegmentCleaner {
                         - Objects.requireNonNullElse(measured.remove(segment), UNMEASURED)
                                 .garbageBytes;
         fronts.remove(segment);
+        repairAttempts.remove(segment);
     }
 }

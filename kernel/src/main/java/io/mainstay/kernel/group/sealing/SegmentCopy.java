@@ -27,6 +27,9 @@ final class SegmentCopy {
     private final Commit commit;
     private int next;
     private boolean keepsCorrupt;
+    private boolean isRepair;
+    private int repaired;
+    private @Nullable IOException unrepaired;
 
     /// The last response of another replica.
     private PayloadRecord.@Nullable Content fetched;
@@ -44,6 +47,17 @@ final class SegmentCopy {
     SegmentCopy keepsCorrupt(boolean keeps) {
         keepsCorrupt = keeps;
         return this;
+    }
+
+    /// Like [#keepsCorrupt], for a corrupt segment. It is replaced only if some payload is repaired.
+    SegmentCopy repairsInPart(boolean inPart) {
+        isRepair = inPart;
+        return this;
+    }
+
+    /// Whether the copy has failed because no reachable replica has any of the corrupt payloads.
+    boolean isBeyondRepair() {
+        return unrepaired != null && repaired == 0 && next == payloads.size();
     }
 
     /// Completes with the copied bytes once they are committed.
@@ -86,6 +100,9 @@ final class SegmentCopy {
             }
             batch.add(payload.storageClass(), payload.address(), bytes);
         }
+        if (isRepair && repaired == 0 && unrepaired != null) {
+            throw unrepaired;
+        }
         // A sole voter applies some entries before their sync. A power cut could undo one that
         // released a payload which this batch omits.
         CompletableFuture<Boolean> synced = steps.whenSynced(steps.journal.end());
@@ -100,14 +117,17 @@ final class SegmentCopy {
             throws IOException {
         fetched = content;
         if (content == null) {
-            if (!keepsCorrupt || !(cause instanceof Journal.CorruptJournalException)) {
+            if (!isRepair && !(keepsCorrupt && cause instanceof Journal.CorruptJournalException)) {
                 throw cause;
             }
+            unrepaired = cause;
             batch.addCorrupt(
                     payload.storageClass(),
                     payload.address(),
                     source.payloads().remainsOf(payload.address(), payload.bytes()));
             next++;
+        } else {
+            repaired++;
         }
         return copy();
     }

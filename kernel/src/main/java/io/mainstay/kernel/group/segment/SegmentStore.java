@@ -50,6 +50,7 @@ public final class SegmentStore {
     private volatile boolean closed;
     private long lastNumber;
 
+    private final Set<SealedSegment> beyondRepair = ConcurrentHashMap.newKeySet();
     private final TransferDamage transferDamage = new TransferDamage();
 
     SegmentStore(SegmentStores node, SegmentDirectory directory) throws IOException {
@@ -221,6 +222,36 @@ public final class SegmentStore {
             LOG.error("{}. It will be repaired if another replica has its payloads", message);
         }
         return new IOException(message, cause);
+    }
+
+    /// Records that no reachable replica has any of a segment's corrupt payloads.
+    public void onBeyondRepair(SealedSegment segment) {
+        beyondRepair.removeIf(each -> !has(each));
+        beyondRepair.add(segment);
+    }
+
+    public boolean isBeyondRepair(SealedSegment segment) {
+        return beyondRepair.contains(segment);
+    }
+
+    /// Returns the unverified bytes of a payload, or null if they cannot be read.
+    public @Nullable ByteBuffer remainsOf(long address, int bytes) {
+        for (SealedSegment segment : manifest.covering(address)) {
+            SegmentIndex index = intactIndex(segment);
+            int entry = index == null ? -1 : find(index, address, bytes);
+            if (index != null && entry >= 0) {
+                ByteBuffer remains = ByteBuffer.allocate(bytes);
+                return new FileRange(
+                                        this,
+                                        segment,
+                                        index.position(entry) + address - index.address(entry),
+                                        bytes)
+                                .copyTo(remains)
+                        ? remains.flip()
+                        : null;
+            }
+        }
+        return null;
     }
 
     public boolean isCorrupt(SealedSegment segment) {
