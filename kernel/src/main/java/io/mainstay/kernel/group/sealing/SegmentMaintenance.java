@@ -3,7 +3,6 @@ package io.mainstay.kernel.group.sealing;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.group.segment.SegmentStores;
-import io.mainstay.kernel.group.segment.TransferDamage;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
