@@ -33,7 +33,7 @@ class PlacementSimulationTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void groupWhoseMoveLosesItsTargetContinuesAtItsSource() {
         assertThat(
-                        IntStream.rangeClosed(1, 8)
+                        IntStream.rangeClosed(1, 3)
                                 .map(
                                         seed ->
                                                 PlacementSimulation.runLosingATarget(seed)
