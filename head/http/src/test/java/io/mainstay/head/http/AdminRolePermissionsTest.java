@@ -40,6 +40,7 @@ class AdminRolePermissionsTest {
                 .containsExactlyInAnyOrder(
                         "GET /livez",
                         "GET /readyz",
+                        "GET /may-stop",
                         "POST /api/v1/session",
                         "DELETE /api/v1/session");
     }

@@ -131,6 +131,7 @@ class OpenApiTest {
                 List.of(
                         "livez",
                         "readyz",
+                        "may-stop",
                         "metrics",
                         "overview",
                         "history",

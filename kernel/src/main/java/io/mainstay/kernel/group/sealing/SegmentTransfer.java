@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.group.segment.SegmentBatch;
 import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.group.segment.TransferDamage;
+import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import java.util.List;
 /// response  end address of the examined range (8) | payloads, in address order
 /// payload   address (8) | storage class (8) | length (4) | bytes
 /// ```
-/// A negative length marks a corrupt payload of that size, whose bytes are not sent.
+/// A negative length marks a corrupt payload of that size, whose bytes are not sent. It ends the response.
 public final class SegmentTransfer {
     private static final int PAYLOAD_HEADER_BYTES = 20;
 
@@ -156,6 +157,9 @@ public final class SegmentTransfer {
                     long storageClass = response.getLong();
                     int bytes = response.getInt();
                     if (bytes < 0) {
+                        if (bytes < -BulkLink.MAX_RESPONSE_BYTES || response.hasRemaining()) {
+                            throw new IOException("invalid marker of a corrupt payload");
+                        }
                         current.addCorrupt(storageClass, address, ByteBuffer.allocate(-bytes));
                     } else {
                         current.add(
