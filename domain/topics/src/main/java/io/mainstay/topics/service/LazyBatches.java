@@ -44,7 +44,7 @@ final class LazyBatches implements StoredRecords {
     /// Loads the batches that are not in the page cache into it. May block.
     ///
     /// @param scratch has room for any batch; its content is undefined afterwards
-    /// @throws IOException if an eagerly read batch cannot be read
+    /// @throws IOException if the first batch cannot be read
     static LazyBatches read(
             PartitionView partition,
             List<BatchLocation> locations,
@@ -53,7 +53,14 @@ final class LazyBatches implements StoredRecords {
             throws IOException {
         LazyBatches all = new LazyBatches(partition);
         for (BatchLocation location : locations) {
-            all.pieces.add(all.piece(location, payloads, scratch));
+            try {
+                all.pieces.add(all.piece(location, payloads, scratch));
+            } catch (IOException e) {
+                if (all.pieces.isEmpty()) {
+                    throw e;
+                }
+                break; // The next fetch starts at this batch, and gets the error.
+            }
             all.bytes += location.bytes();
             all.next = location.lastOffset() + 1;
         }

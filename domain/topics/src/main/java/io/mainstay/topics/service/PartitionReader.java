@@ -267,7 +267,14 @@ final class PartitionReader {
         }
         List<ByteBuffer> found = new ArrayList<>(locations.size());
         for (BatchLocation location : locations) {
-            found.add(payloads.read(location.address(), location.bytes()));
+            try {
+                found.add(payloads.read(location.address(), location.bytes()));
+            } catch (IOException e) {
+                if (found.isEmpty()) {
+                    throw e;
+                }
+                break; // The next read starts at this batch, and gets the error.
+            }
         }
         return StoredBatches.of(view, locations, found);
     }

@@ -176,6 +176,18 @@ class LazyBatchesTest {
     }
 
     @Test
+    void unreadableBatchDoesNotHideTheBatchesBeforeIt() throws IOException {
+        journal.inMemory = false;
+        journal.hasOtherReplica = false;
+        journal.flipped = locations.get(4).address() + BatchHeader.BYTES;
+        StoredRecords records = read(0);
+        assertThat(records.nextOffset()).isEqualTo(locations.get(4).baseOffset());
+        assertBatches(0, 4, sent(records));
+        assertThatThrownBy(() -> read(4)).hasMessage("damaged");
+        assertBatches(5, BATCHES, sent(read(5)));
+    }
+
+    @Test
     void batchDeletedBeforeSendingTruncatesTheResponse() throws IOException {
         StoredRecords records = read(0);
         journal.copySucceeds = false;
