@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -165,13 +166,18 @@ public final class ThreeNodeCluster implements AutoCloseable {
 
     /// Waits until all nodes are up and have caught up.
     public void awaitHealth() {
-        Conditions.await(
-                "a cluster of which any node may be lost",
-                TIMEOUT,
-                () ->
-                        getFromAnyNode("/api/v1/cluster")
-                                .filter(body -> HEALTHY.matcher(body).find())
-                                .isPresent());
+        AtomicReference<String> status = new AtomicReference<>();
+        try {
+            Conditions.await(
+                    "a cluster of which any node may be lost",
+                    TIMEOUT,
+                    () -> {
+                        status.set(getFromAnyNode("/api/v1/cluster").orElse("no response"));
+                        return HEALTHY.matcher(status.get()).find();
+                    });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; cluster status: " + status.get(), e);
+        }
     }
 
     /// Waits until no replica is left to move.
