@@ -144,10 +144,12 @@ class LeaderChangeTest {
         QueueView queue = publishing.declare(name);
         QueueSession publisher = publishing.messaging.openSession(eventLoop, "publisher");
         QueueSession consumer = consuming.messaging.openSession(eventLoop, "consumer");
+        // As in a head, a session gets only queues that its own node knows.
+        QueueView consumed = consuming.awaitQueue(name);
         eventLoop.execute(
                 () ->
                         consumer.consume(
-                                queue,
+                                consumed,
                                 new ConsumerSpec(
                                         "tag", false, false, 20, 0, null, new StreamOffset.Next()),
                                 new RecordingListener()));
