@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /// Tests the addresses that nodes listen on and hand out.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -41,7 +42,13 @@ class AddressesTest {
 
     @Test
     void oneSettingNamesTheNodeForAllProtocolsAndItStopsOnlyWhenItMay() throws Exception {
-        try (var cluster = TestCluster.processes(directory, 3, "advertised-host=localhost")) {
+        List<Integer> apolloPorts = Stream.generate(ReservedPorts::reserve).limit(3).toList();
+        try (var cluster =
+                TestCluster.processes(
+                        directory, 0, "advertised-host=localhost", "apollo.enabled=true")) {
+            for (int port : apolloPorts) {
+                cluster.join("apollo.port=" + port);
+            }
             cluster.awaitBalanced();
             NodeProcess node = cluster.node(1);
             assertThat(brokerHosts("127.0.0.1:" + node.kafkaPort()))
@@ -55,6 +62,16 @@ class AddressesTest {
                     .contains(
                             "localhost:" + cluster.node(2).grpcPort(),
                             "localhost:" + cluster.node(2).port("rocketmq-broker"));
+
+            assertThat(
+                            TestHttp.get(
+                                            "http://127.0.0.1:"
+                                                    + apolloPorts.get(0)
+                                                    + "/services/config")
+                                    .body())
+                    .contains(
+                            "http://localhost:" + apolloPorts.get(1) + "/",
+                            "http://localhost:" + apolloPorts.get(2) + "/");
 
             cluster.stop(3);
             assertThat(TestHttp.get(node.httpUrl() + "/may-stop").status()).isEqualTo(503);

@@ -16,7 +16,7 @@ public record AdvertisedAddress(String host, int port) {
                     Setting.Type.TEXT,
                     "advertised-host",
                     "",
-                    "Host name or address by which clients reach this node. Kafka, RocketMQ, Redis, Seata and the registry hand it out, unless their own advertised-host is set.");
+                    "Host name or address by which clients reach this node. Kafka, RocketMQ, Redis, Seata, Apollo and the registry hand it out, unless they have an advertised address of their own.");
 
     /// Returns the address in a protocol's setting, or else in [#NODE_HOST]; `null` if neither has one.
     public static @Nullable AdvertisedAddress of(SettingValues values, String key) {

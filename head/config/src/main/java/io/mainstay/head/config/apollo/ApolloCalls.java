@@ -35,7 +35,7 @@ final class ApolloCalls {
     /// Excludes the colon, with which one application could name the group of another's cluster.
     private static final Pattern APP_ID = Pattern.compile("[\\p{L}\\p{N}_.-]{1,128}");
 
-    private final List<String> advertisedUrls;
+    private final ApolloServiceUrls serviceUrls;
     private final ApolloLongPolls polls;
     private final Clock clock;
     private final DocumentNameIndex names;
@@ -49,8 +49,8 @@ final class ApolloCalls {
             Map<String, String> configurations,
             String releaseKey) {}
 
-    ApolloCalls(List<String> advertisedUrls, ApolloLongPolls polls, Clock clock) {
-        this.advertisedUrls = advertisedUrls;
+    ApolloCalls(ApolloServiceUrls serviceUrls, ApolloLongPolls polls, Clock clock) {
+        this.serviceUrls = serviceUrls;
         this.polls = polls;
         this.clock = clock;
         this.names = new DocumentNameIndex(clock);
@@ -86,12 +86,7 @@ final class ApolloCalls {
     private void listServices(ConfigCall call) {
         String namespace = call.namespace("");
         String prefix = namespace.isEmpty() ? "/" : "/ns/" + namespace + "/";
-        List<String> urls =
-                advertisedUrls.isEmpty()
-                        ? List.of(
-                                (call.request().isSSL() ? "https://" : "http://")
-                                        + call.header("Host"))
-                        : advertisedUrls;
+        List<String> urls = serviceUrls.of(call.request().isSSL(), call.header("Host"));
         call.respond(
                 ConfigResponse.json(
                         urls.stream()

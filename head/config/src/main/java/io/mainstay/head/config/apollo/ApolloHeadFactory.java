@@ -5,6 +5,8 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.head.base.AdvertisedAddress;
+import io.mainstay.head.base.ClusterListeners;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -40,7 +42,7 @@ public final class ApolloHeadFactory implements HeadFactory {
                         Setting.Type.LIST,
                         URLS,
                         "",
-                        "URLs of the apollo listeners of all nodes, such as http://node-1:8080, among which clients fail over. If empty, a client is sent to the address that it used."));
+                        "URLs of the apollo listeners of all nodes, such as http://node-1:8080, among which clients fail over. If empty, each node's advertised-host, or else the address that the client used."));
     }
 
     @Override
@@ -57,7 +59,7 @@ public final class ApolloHeadFactory implements HeadFactory {
     public Head start(HeadContext context) throws IOException {
         Clock clock = context.platform().clock();
         ApolloLongPolls polls = new ApolloLongPolls(context.services().get(Documents.class), clock);
-        ApolloCalls calls = new ApolloCalls(context.settings().list(URLS), polls, clock);
+        ApolloCalls calls = new ApolloCalls(serviceUrls(context), polls, clock);
         ConfigListener listener =
                 new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle);
         listener.onClose(
@@ -66,5 +68,14 @@ public final class ApolloHeadFactory implements HeadFactory {
                                 .every("apollo-polls", Duration.ofSeconds(1), polls::tick)
                         ::close);
         return listener;
+    }
+
+    private static ApolloServiceUrls serviceUrls(HeadContext context) {
+        List<String> configured = context.settings().list(URLS);
+        if (AdvertisedAddress.ofNode(context.settings()) == null) {
+            return new ApolloServiceUrls(configured, List::of);
+        }
+        ClusterListeners cluster = context.services().get(ClusterListeners.class);
+        return new ApolloServiceUrls(configured, () -> cluster.listeners(PORT.id()));
     }
 }
