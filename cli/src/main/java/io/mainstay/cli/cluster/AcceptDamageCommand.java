@@ -30,7 +30,7 @@ final class AcceptDamageCommand extends AdminCommand {
     protected int run(AdminClient client) {
         confirm(
                 yes,
-                "Give up the corrupt messages of raft group "
+                "Drop the corrupt messages of raft group "
                         + group
                         + ", even if a node that is down has them?");
         printResult(

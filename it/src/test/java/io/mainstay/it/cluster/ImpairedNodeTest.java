@@ -254,12 +254,12 @@ class ImpairedNodeTest {
                 "POST",
                 "http://"
                         + healthy.nacosAddress()
-                        + "/nacos/v1/ns/instance?serviceName=shop&ip=10.1.2.3&port=80",
+                        + "/nacos/v1/ns/instance?serviceName=shop&ip=127.1.2.3&port=80",
                 "");
         Conditions.await(
                 "the instance",
                 TIMEOUT,
-                () -> TestHttp.get(full.eurekaUrl() + "apps").body().contains("10.1.2.3"));
+                () -> TestHttp.get(full.eurekaUrl() + "apps").body().contains("127.1.2.3"));
     }
 
     @Test

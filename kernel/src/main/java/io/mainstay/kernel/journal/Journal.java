@@ -167,6 +167,10 @@ public interface Journal extends AutoCloseable {
     /// Whether the disk has less free space than one segment takes. Any thread.
     boolean isExhausted();
 
+    /// Whether a job may write to the disk that releases `retainedBytes` of the journal when it
+    /// ends. It may go below the watermark by that much, but leaves room for the next segment. Any thread.
+    boolean hasRoomToRelease(long retainedBytes);
+
     /// Free disk space is below the watermark. Retry once space has been freed.
     final class JournalFullException extends RuntimeException {
         private static final long serialVersionUID = 1L;

@@ -543,6 +543,17 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public boolean hasRoomToRelease(long retainedBytes) {
+        try {
+            return !spares.isFull()
+                    || disk.usableBytes()
+                            >= Math.max(2L * segmentBytes, spares.watermarkBytes() - retainedBytes);
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    @Override
     public boolean isExhausted() {
         try {
             return disk.usableBytes() < segmentBytes;

@@ -129,6 +129,7 @@ final class SpareSegmentPool {
         try {
             if (full || isBelowWatermark()) {
                 synchronized (stepLock) {
+                    retireRecycled();
                     boolean more;
                     do {
                         more = shrinkSurplus(segmentBytes);
@@ -138,6 +139,18 @@ final class SpareSegmentPool {
             }
         } catch (IOException e) {
             LOG.warn("Cannot determine the free disk space for the journal", e);
+        }
+    }
+
+    /// Makes surplus of the recycled segments that keep free space below the watermark. If deleting
+    /// them all would not be enough, they are more useful as a reserve.
+    private synchronized void retireRecycled() throws IOException {
+        long needed =
+                Math.ceilDiv(watermarkBytes - disk.usableBytes(), segmentBytes) - surplus.size();
+        if (needed <= ready.size() - MIN_SPARES) {
+            for (; needed > 0; needed--) {
+                surplus.add(ready.removeLast());
+            }
         }
     }
 

@@ -152,4 +152,9 @@ class ForwardingJournal implements Journal {
     public boolean isExhausted() {
         return journal.isExhausted();
     }
+
+    @Override
+    public boolean hasRoomToRelease(long retainedBytes) {
+        return journal.hasRoomToRelease(retainedBytes);
+    }
 }

@@ -15,11 +15,14 @@ import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.platform.sim.ForwardingDisk;
 
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,6 +45,7 @@ class TcpClusterTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int VOTERS = 3;
+    private static final long WATERMARK_BYTES = 64 << 20;
 
     @TempDir Path directory;
 
@@ -59,12 +63,25 @@ class TcpClusterTest {
         final SegmentedJournal journal;
         final RaftGroups groups;
         final List<ProbeMachine> machines = new ArrayList<>();
+        final PayloadMachine payloads = new PayloadMachine();
+        volatile long freeBytes = Long.MAX_VALUE;
         boolean closed;
 
         /// @param bootstrappedTogether whether all nodes bootstrap the cluster together, or one
         ///     does and the others join
         ClusterNode(int id, boolean bootstrappedTogether) throws Exception {
-            Platform platform = RealPlatform.at(directory.resolve("node-" + id));
+            Platform real = RealPlatform.at(directory.resolve("node-" + id));
+            Platform platform =
+                    new Platform(
+                            real.clock(),
+                            real.random(),
+                            new ForwardingDisk(real.disk()) {
+                                @Override
+                                public long usableBytes() {
+                                    return freeBytes;
+                                }
+                            },
+                            real.threads());
             new NodeIdentity(
                             NodeIdentity.FORMAT,
                             id,
@@ -76,7 +93,7 @@ class TcpClusterTest {
                     .write(platform.disk());
             link = new TcpPeerLink(platform.threads(), PeerThreads.of(id, id));
             address = link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            journal = SegmentedJournal.open(new JournalConfig(4 << 20, 0), platform);
+            journal = SegmentedJournal.open(new JournalConfig(4 << 20, WATERMARK_BYTES), platform);
             groups =
                     RaftGroups.open(
                             new RaftGroupsConfig(
@@ -91,7 +108,9 @@ class TcpClusterTest {
                             },
                             group -> {
                                 machines.add(new ProbeMachine());
-                                return List.of(machines.getLast());
+                                return group.id() == 1
+                                        ? List.of(machines.getLast(), payloads)
+                                        : List.of(machines.getLast());
                             },
                             new GroupWiring(link) {
                                 @Override
@@ -185,10 +204,16 @@ class TcpClusterTest {
     }
 
     private void connect(boolean bootstrappedTogether) throws Exception {
-        Map<Integer, InetSocketAddress> addresses = new HashMap<>();
         for (int id = 1; id <= VOTERS; id++) {
             members.add(new ClusterNode(id, bootstrappedTogether));
-            addresses.put(id, members.getLast().address);
+        }
+        link();
+    }
+
+    private void link() {
+        Map<Integer, InetSocketAddress> addresses = new HashMap<>();
+        for (int id = 1; id <= VOTERS; id++) {
+            addresses.put(id, members.get(id - 1).address);
         }
         for (int id = 1; id <= VOTERS; id++) {
             Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
@@ -298,6 +323,40 @@ class TcpClusterTest {
         }
         assertThat(members.stream().filter(m -> !m.closed).map(m -> m.machines.get(1).digest()))
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replicaThatRetainsTheJournalFetchesItsSnapshotBelowTheWatermark(boolean sealing)
+            throws Exception {
+        start(true);
+        members.forEach(member -> member.groups.segments().stores().enableWhen(() -> sealing));
+        apply(leader(), 10);
+        await().atMost(LONG).until(() -> members.getLast().machines.get(1).publishedCount == 10);
+        members.getLast().close();
+        int puts = 100;
+        for (int i = 0; i < puts; i++) {
+            CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
+            Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
+            proposal.add(MachineId.QUEUES, 1, PayloadMachine.put(i, puts, new byte[20_000]));
+            leader().groups.group(1).submit(proposal, false);
+            assertThat(told.get()).isInstanceOf(ProposalOutcome.Applied.class);
+        }
+
+        ClusterNode late = new ClusterNode(VOTERS, true);
+        members.set(VOTERS - 1, late);
+        late.freeBytes = WATERMARK_BYTES - 100;
+        late.journal.checkFreeSpace();
+        late.groups.segments().stores().enableWhen(() -> sealing);
+        link();
+        late.groups.start();
+
+        long end = leader().groups.group(1).status().appliedOffset();
+        await().atMost(LONG).until(() -> late.groups.group(1).status().appliedOffset() >= end);
+        assertThat(late.journal.isFull()).isTrue();
+        assertThat(late.payloads.livePayloadBytes())
+                .isGreaterThanOrEqualTo(puts * 20_000L)
+                .isEqualTo(leader().payloads.livePayloadBytes());
     }
 
     @Test

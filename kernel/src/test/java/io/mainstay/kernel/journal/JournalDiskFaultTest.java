@@ -93,4 +93,73 @@ class JournalDiskFaultTest {
         assertThatThrownBy(() -> fixture.append(1, 100)).isInstanceOf(JournalFailedException.class);
         fixture.journal.close();
     }
+
+    private static long appendAndSync(SegmentedJournal journal, int records) throws IOException {
+        long end = 0;
+        for (int i = 0; i < records; i++) {
+            end = append(journal, false);
+            journal.flush();
+            journal.sync();
+        }
+        return end;
+    }
+
+    private static void leaveFree(SimDisk disk, long bytes) {
+        disk.setUsedByOthers(0);
+        disk.setUsedByOthers(disk.usableBytes() - bytes);
+    }
+
+    @Test
+    void recycledSegmentsAreDeletedOnlyIfThatEndsTheShortage() throws IOException {
+        SimDisk disk = new SimDisk(4 << 20);
+        try (SegmentedJournal journal =
+                JournalFixture.open(
+                        WATERMARK,
+                        disk,
+                        new SimClock(0),
+                        new SplittableRandom(1),
+                        new TreeMap<>())) {
+            journal.release(1, appendAndSync(journal, 500));
+            appendAndSync(journal, 20);
+
+            leaveFree(disk, 512 << 10);
+            journal.checkFreeSpace();
+            assertThat(journal.isFull()).isTrue();
+            assertThat(spares(disk)).isEqualTo(6);
+
+            leaveFree(disk, (1 << 20) - (100 << 10));
+            assertThat(journal.isFull()).isFalse();
+            assertThat(spares(disk)).isEqualTo(4);
+        }
+    }
+
+    private static long spares(SimDisk disk) {
+        return disk.list(Segment.DIRECTORY).stream()
+                .filter(name -> name.startsWith(Segment.SPARE_PREFIX))
+                .count();
+    }
+
+    @Test
+    void jobThatReleasesTheJournalMayUseAsMuchOfTheReserve() throws IOException {
+        SimDisk disk = new SimDisk(4 << 20);
+        try (SegmentedJournal journal =
+                JournalFixture.open(
+                        WATERMARK,
+                        disk,
+                        new SimClock(0),
+                        new SplittableRandom(1),
+                        new TreeMap<>())) {
+            assertThat(journal.hasRoomToRelease(0)).isTrue();
+
+            leaveFree(disk, 700 << 10);
+            journal.checkFreeSpace();
+            assertThat(journal.hasRoomToRelease(300 << 10)).isFalse();
+            assertThat(journal.hasRoomToRelease(400 << 10)).isTrue();
+
+            leaveFree(disk, 100 << 10);
+            assertThat(journal.hasRoomToRelease(2 << 20))
+                    .as("with less than two segments")
+                    .isFalse();
+        }
+    }
 }

@@ -127,6 +127,7 @@ record GroupFactory(
         SnapshotFetcher snapshotFetcher =
                 new SnapshotFetcher(
                         group,
+                        storage.log(),
                         storage.payloads(),
                         storage.snapshots(),
                         wiring.link().bulk(),

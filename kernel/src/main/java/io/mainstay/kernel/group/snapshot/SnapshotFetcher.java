@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadBlock;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
@@ -75,6 +76,7 @@ public final class SnapshotFetcher {
     }
 
     private final SnapshotOwner group;
+    private final JournalRaftLog log;
     private final JournalPayloadStore payloads;
     private final SnapshotStore snapshots;
     private final BulkLink link;
@@ -109,6 +111,7 @@ public final class SnapshotFetcher {
 
     public SnapshotFetcher(
             SnapshotOwner group,
+            JournalRaftLog log,
             JournalPayloadStore payloads,
             SnapshotStore snapshots,
             BulkLink link,
@@ -118,6 +121,7 @@ public final class SnapshotFetcher {
         this.segments = segments;
         this.receiver = segments.newReceiver(payloads.segments());
         this.group = group;
+        this.log = log;
         this.payloads = payloads;
         this.snapshots = snapshots;
         this.link = link;
@@ -276,7 +280,7 @@ public final class SnapshotFetcher {
         sendRequest(
                 SnapshotServer.segmentsRequest(group.id(), snapshotId, from, to, span),
                 response -> {
-                    if (response.remaining() > Long.BYTES && group.journal().isFull()) {
+                    if (response.remaining() > Long.BYTES && !hasRoom()) {
                         // Retry until the disk has space.
                         nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;
                         return;
@@ -285,6 +289,13 @@ public final class SnapshotFetcher {
                     receivedBytes += response.remaining() - Long.BYTES;
                     runOffDriver(() -> receiver.onResponse(from, response, to), () -> {});
                 });
+    }
+
+    /// The replica's old log retains the journal until the snapshot replaces it. Waiting at the
+    /// watermark could thus wait for space that only this transfer frees.
+    private boolean hasRoom() {
+        long end = group.journal().end();
+        return group.journal().hasRoomToRelease(end - log.oldestPosition(end));
     }
 
     /// Adapts the span to what filled one chunk, or doubles it if the range has few live payloads.
@@ -459,7 +470,7 @@ public final class SnapshotFetcher {
                                         reached,
                                         0,
                                         block.duplicate(),
-                                        false);
+                                        hasRoom());
             } catch (JournalFullException e) {
                 // Retry until the disk has space.
                 nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;
