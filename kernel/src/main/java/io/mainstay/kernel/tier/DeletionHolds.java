@@ -50,6 +50,17 @@ public record DeletionHolds(ObjectStore store, String cluster) {
         return sinceMs;
     }
 
+    /// Returns the latest expiry of the holds that protect an object, or 0.
+    ///
+    /// @param garbageMs the time at which it became garbage
+    long heldUntilMs(long garbageMs) throws IOException {
+        return list().stream()
+                .filter(hold -> Long.parseLong(hold.group(2)) <= garbageMs)
+                .mapToLong(hold -> Long.parseLong(hold.group(3)))
+                .max()
+                .orElse(0);
+    }
+
     private List<Matcher> list() throws IOException {
         return store.list(prefix()).stream()
                 .map(key -> NAME.matcher(key.substring(prefix().length())))

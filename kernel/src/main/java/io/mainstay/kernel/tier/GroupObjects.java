@@ -10,19 +10,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /// Writes, copies and deletes the objects of one raft group for its leader. Their keys are
 /// `CLUSTER/segments/GROUP/TERM-NUMBER-RANDOM`. An object under another cluster id is *foreign*: it came with a
-/// restored backup, and is never deleted.
+/// restored backup, and is never deleted. Its cluster, the *origin*, is kept from deleting it until it is
+/// copied and no backup of this cluster refers to it.
 ///
 /// Used by one thread at a time. Methods that throw an [IOException] block.
 final class GroupObjects {
 
     private static final int VERIFY_BYTES = 4 << 20;
-    private static final long HOLD_MS = Duration.ofDays(1).toMillis();
+    private static final long HOLD_MS = Duration.ofDays(30).toMillis();
     private static final long HOLD_RENEWAL_MS = Duration.ofHours(1).toMillis();
 
     private final ObjectStore store;
@@ -30,8 +33,11 @@ final class GroupObjects {
     private final RaftGroup group;
     private long keys;
 
-    /// The time of the last hold on each other cluster.
+    /// The time of the last hold on each origin whose objects are being copied.
     private final Map<String, Long> heldAtMs = new TreeMap<>();
+
+    private final Set<String> heldOrigins = new TreeSet<>();
+    private long reviewedAtMs = -HOLD_RENEWAL_MS;
 
     /// A segment with its bytes.
     record Content(RemoteSegment segment, byte[] bytes) {}
@@ -77,12 +83,13 @@ final class GroupObjects {
 
     /// Downloads a foreign segment, and keeps its cluster from deleting the others meanwhile.
     Content copy(String key, RemoteSegment foreign) throws IOException {
-        String origin = foreign.key().substring(0, foreign.key().indexOf('/'));
+        String origin = originOf(foreign.key());
         long nowMs = group.timeMs();
         Long lastMs = heldAtMs.get(origin);
         if (lastMs == null || Math.abs(nowMs - lastMs) > HOLD_RENEWAL_MS) {
             new DeletionHolds(store, origin).place(holder(), 0, nowMs + HOLD_MS);
             heldAtMs.put(origin, nowMs);
+            heldOrigins.add(origin);
         }
         byte[] bytes = store.get(foreign.key(), 0, foreign.bytes());
         if (crc(bytes) != foreign.crc()) {
@@ -91,15 +98,46 @@ final class GroupObjects {
         return new Content(foreign.withKey(key), bytes);
     }
 
-    boolean hasHolds() {
-        return !heldAtMs.isEmpty();
+    private static String originOf(String key) {
+        return key.substring(0, key.indexOf('/'));
     }
 
-    void releaseHolds() throws IOException {
-        for (String origin : heldAtMs.keySet()) {
-            new DeletionHolds(store, origin).release(holder());
+    /// Whether [#reviewHolds] is due, provided that all foreign segments are copied.
+    boolean isHoldReviewDue() {
+        return !heldAtMs.isEmpty() || Math.abs(group.timeMs() - reviewedAtMs) >= HOLD_RENEWAL_MS;
+    }
+
+    /// Returns the last time at which an object of each origin became garbage.
+    Map<String, Long> lastUseOfOrigins(Map<String, Long> garbage) {
+        Map<String, Long> lastUseMs = new TreeMap<>();
+        garbage.forEach(
+                (key, sinceMs) -> {
+                    if (isForeign(key)) {
+                        lastUseMs.merge(originOf(key), sinceMs, Math::max);
+                    }
+                });
+        return lastUseMs;
+    }
+
+    /// Holds each origin for as long as a backup of this cluster holds its objects, and releases the others.
+    ///
+    /// @param lastUseMs see [#lastUseOfOrigins]
+    void reviewHolds(Map<String, Long> lastUseMs) throws IOException {
+        heldOrigins.addAll(lastUseMs.keySet());
+        for (String origin : List.copyOf(heldOrigins)) {
+            long untilMs =
+                    lastUseMs.get(origin) instanceof Long usedMs
+                            ? new DeletionHolds(store, cluster).heldUntilMs(usedMs)
+                            : 0;
+            if (untilMs > group.retentionTimeMs()) {
+                new DeletionHolds(store, origin).place(holder(), 0, untilMs);
+            } else {
+                new DeletionHolds(store, origin).release(holder());
+                heldOrigins.remove(origin);
+            }
         }
         heldAtMs.clear();
+        reviewedAtMs = group.timeMs();
     }
 
     private String holder() {
@@ -135,10 +173,10 @@ final class GroupObjects {
         long heldSinceMs = new DeletionHolds(store, cluster).heldSinceMs(group.retentionTimeMs());
         List<String> done = new ArrayList<>();
         for (Map.Entry<String, Long> object : garbage.entrySet()) {
-            if (isForeign(object.getKey())) {
-                done.add(object.getKey());
-            } else if (object.getValue() < heldSinceMs) {
-                store.delete(object.getKey());
+            if (object.getValue() < heldSinceMs) {
+                if (!isForeign(object.getKey())) {
+                    store.delete(object.getKey());
+                }
                 done.add(object.getKey());
             }
         }

@@ -190,11 +190,12 @@ final class TierLeader implements AutoCloseable {
     private void finishPass() {
         if (!catalog.reserved().isEmpty() && !catalog.reserved().equals(unusedKey)) {
             write(new TierCommand.Reserve(""), this::pause);
-        } else if (!mayHaveForeign && objects.hasHolds()) {
+        } else if (!mayHaveForeign && objects.isHoldReviewDue()) {
+            Map<String, Long> lastUseMs = objects.lastUseOfOrigins(catalog.garbage());
             onUploadThread(
                     "releasing a hold",
                     () -> {
-                        objects.releaseHolds();
+                        objects.reviewHolds(lastUseMs);
                         pause();
                     });
         } else {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -52,8 +53,35 @@ class GroupObjectsTest {
         assertThat(restored.delete(Map.of(key, 1L))).containsExactly(key);
         assertThat(original.delete(Map.of(key, 1L))).isEmpty();
         assertThat(store.keys(key)).hasSize(1);
-        restored.releaseHolds();
+        restored.reviewHolds(Map.of("old", 1L));
         original.delete(Map.of(key, 1L));
         assertThat(store.keys("")).isEmpty();
+    }
+
+    @Test
+    void aBackupOfARestoredClusterHoldsTheOriginalsObjects() throws IOException {
+        String key = "old/segments/a";
+        store.put(key, new byte[0]);
+        Map<String, Long> garbage = Map.of(key, 900L, "new/segments/b", 950L);
+        DeletionHolds backups = new DeletionHolds(store, "new");
+        long expiryMs = Duration.ofDays(90).toMillis();
+        backups.place("scheduled", 800, expiryMs);
+
+        // A new leader knows the origin only from the garbage.
+        GroupObjects restored = new GroupObjects(store, "new", group);
+        nowMs = Duration.ofDays(8).toMillis();
+        assertThat(restored.delete(garbage)).isEmpty();
+        assertThat(restored.isHoldReviewDue()).isTrue();
+        restored.reviewHolds(restored.lastUseOfOrigins(garbage));
+        assertThat(restored.isHoldReviewDue()).isFalse();
+        nowMs = expiryMs - 1;
+        assertThat(original.delete(Map.of(key, 1L))).isEmpty();
+
+        backups.place("scheduled", 901, 2 * expiryMs);
+        assertThat(restored.delete(garbage)).containsExactly(key);
+        assertThat(store.keys(key)).hasSize(1);
+        assertThat(restored.isHoldReviewDue()).isTrue();
+        restored.reviewHolds(Map.of());
+        assertThat(original.delete(Map.of(key, 1L))).containsExactly(key);
     }
 }
