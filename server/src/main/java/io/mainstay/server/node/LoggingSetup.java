@@ -45,6 +45,7 @@ public final class LoggingSetup {
         // events.
         context.getLogger("org.apache.kafka").setLevel(Level.ERROR);
         console.addFilter(new VoterUpdateRetryFilter());
+        console.addFilter(new InterruptedLoadFilter());
         // Netty warns on machines that have only a loopback interface.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
@@ -77,6 +78,17 @@ public final class LoggingSetup {
             return event.getLoggerName().startsWith("org.apache.kafka.raft")
                             && event.getFormattedMessage()
                                     .contains("REQUEST_TIMED_OUT in UPDATE_RAFT_VOTER")
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+    }
+
+    /// Drops the group coordinator's errors about the loads that a stop of the node interrupts.
+    static final class InterruptedLoadFilter extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return event.getLoggerName().startsWith("org.apache.kafka.coordinator")
+                            && event.getFormattedMessage().contains("due to The node is stopping")
                     ? FilterReply.DENY
                     : FilterReply.NEUTRAL;
         }

@@ -51,4 +51,19 @@ class LoggingSetupTest {
                         })
                 .containsExactly(FilterReply.DENY, FilterReply.NEUTRAL);
     }
+
+    @Test
+    void onlyLoadsThatAStopInterruptsAreDropped() {
+        assertThat(List.of("The node is stopping", "a corrupt record"))
+                .map(
+                        cause -> {
+                            LoggingEvent event = new LoggingEvent();
+                            event.setLoggerName(
+                                    "org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime");
+                            event.setMessage("Execution of CompleteLoad failed due to {}.");
+                            event.setArgumentArray(new Object[] {cause});
+                            return new LoggingSetup.InterruptedLoadFilter().decide(event);
+                        })
+                .containsExactly(FilterReply.DENY, FilterReply.NEUTRAL);
+    }
 }
