@@ -9,6 +9,7 @@ import io.mainstay.topics.batch.BatchValidator.Invalid;
 import io.mainstay.topics.batch.BatchValidator.Result;
 import io.mainstay.topics.rules.BatchRules;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Validates batches without running a compression codec on the caller's thread, which is an event
 /// loop.
@@ -46,6 +49,9 @@ final class BatchValidationQueue {
 
     /// Tasks that wait until `expandedBytes` has fallen. Guarded by itself.
     private final List<Runnable> paused = new ArrayList<>();
+
+    /// The first error of a codec that cannot be loaded. The JVM never tries again.
+    private final AtomicReference<@Nullable String> loadFailure = new AtomicReference<>();
 
     private record Task(ByteBuffer batch, BatchPolicy policy, long nowMs, Consumer<Result> done) {}
 
@@ -138,13 +144,22 @@ final class BatchValidationQueue {
         }
     }
 
-    private static Result validate(Task task) {
+    /// Describes why a codec cannot be loaded; empty if none has failed.
+    List<String> loadFailures() {
+        return Stream.ofNullable(loadFailure.get()).toList();
+    }
+
+    private Result validate(Task task) {
         try {
             return BatchValidator.validate(task.batch(), task.policy(), task.nowMs());
         } catch (Error e) {
             // Codecs throw errors if their native library cannot be loaded. The worker must
             // continue.
-            LOG.error("A compression codec failed", e);
+            boolean isLoadFailure =
+                    BatchValidator.isNodeFault(e) && !(e instanceof VirtualMachineError);
+            if (!isLoadFailure || loadFailure.compareAndSet(null, e.toString())) {
+                LOG.error("A compression codec failed", e);
+            }
             return new Invalid(
                     new Rejected(
                             BatchValidator.isNodeFault(e) ? Reason.BUSY : Reason.INVALID,

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -76,6 +77,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final int node;
     private final TopicsMachine topics;
     private final WorkerPool codecs;
+    private final BatchValidationQueue validation;
     private final PartitionAppender appender;
     private final Function<String, SortedMap<Integer, String>> remoteEndpoints;
     private final ReplicaTracker replicas;
@@ -131,13 +133,14 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                                 new PartitionRaftGroup(
                                         replica, runtime, platform.clock(), stoppedGuards));
         this.lookup = new PartitionGroupLookup(groups);
+        this.validation = new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES);
         this.appender =
                 new PartitionAppender(
                         platform,
                         topics,
                         lookup,
                         replicas,
-                        new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES),
+                        validation,
                         runtime.leaderCalls(),
                         formatLevel);
         this.forwarder =
@@ -570,5 +573,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// Returns a live view of the local replicas.
     Collection<PartitionRaftGroup> partitionGroups() {
         return groups.values();
+    }
+
+    void registerCheck(HealthChecks checks) {
+        checks.addNodeCheck(
+                "codec-failed",
+                "A compression codec cannot be loaded, so Kafka batches that need it are rejected",
+                "Check that the installation has its lib/native directory, or that the temporary directory is not mounted noexec. Then restart the node.",
+                validation::loadFailures);
     }
 }

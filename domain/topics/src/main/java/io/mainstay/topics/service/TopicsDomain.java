@@ -175,6 +175,7 @@ public final class TopicsDomain implements Domain {
                                         .get(AssignedGroupProvisioner.class)
                                         .ensureGroupOn(factor, nodes),
                         elector);
+        topicStore.registerCheck(context.services().get(HealthChecks.class));
         service = topicStore;
         context.services().find(TieredStorage.class).ifPresent(topicStore::useTiers);
         if (!topicStore.start(STARTUP_TIMEOUT)) {

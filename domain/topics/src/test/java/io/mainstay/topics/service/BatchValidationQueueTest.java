@@ -2,7 +2,10 @@ package io.mainstay.topics.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.batch.BatchPolicy;
+import io.mainstay.topics.batch.BatchValidator.Invalid;
+import io.mainstay.topics.batch.BatchValidator.Result;
 import io.mainstay.topics.batch.BatchValidator.Valid;
 
 import org.apache.kafka.common.compress.Compression;
@@ -10,6 +13,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,5 +74,34 @@ class BatchValidationQueueTest {
         runWorker();
 
         assertThat(results).containsExactly("rejected second", "first", "third");
+    }
+
+    @Test
+    void codecThatCannotBeLoadedIsAFaultOfTheNode() {
+        Compression missing =
+                (Compression)
+                        Proxy.newProxyInstance(
+                                Compression.class.getClassLoader(),
+                                new Class<?>[] {Compression.class},
+                                (_, method, _) -> {
+                                    if (method.getName().equals("type")) {
+                                        return GZIP.type();
+                                    }
+                                    throw new UnsatisfiedLinkError("no library");
+                                });
+        BatchValidationQueue queue = new BatchValidationQueue(worker::add, 1 << 20);
+        List<Result> outcomes = new ArrayList<>();
+        assertThat(queue.loadFailures()).isEmpty();
+
+        queue.submit(
+                1,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),
+                new BatchPolicy(1000, 1000, false, false, Long.MAX_VALUE, Long.MAX_VALUE, missing),
+                1,
+                outcomes::add);
+        runWorker();
+
+        assertThat(((Invalid) outcomes.getFirst()).rejection().reason()).isEqualTo(Reason.BUSY);
+        assertThat(queue.loadFailures()).singleElement().asString().contains("no library");
     }
 }
