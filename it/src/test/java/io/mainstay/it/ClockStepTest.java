@@ -7,6 +7,7 @@ import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
@@ -227,6 +228,30 @@ class ClockStepTest {
                 node.restart();
                 assertThat(daysAhead(node)).as(offset).isZero();
             }
+        }
+    }
+
+    @Test
+    void aJobRunsAtItsFirstTimeAfterACorrection() throws Exception {
+        FakeClock clock = new FakeClock(home);
+        try (NodeProcess node =
+                NodeProcess.start(clock.wrap(JavaProcess.sameJava()), List.of(), home)) {
+            clock.set("+30d");
+            Conditions.await("the step", TIMEOUT, () -> daysAhead(node) == 30);
+            String jobs = node.httpUrl() + "/api/v1/jobs";
+            String job =
+                    "{\"schedule\":\"* * * * *\",\"target\":\"http://127.0.0.1:%d/\"}"
+                            .formatted(ReservedPorts.reserve());
+            assertThat(TestHttp.call("PUT", jobs + "/minutely", job).status()).isEqualTo(200);
+
+            long nowSeconds = System.currentTimeMillis() / 1_000;
+            long dueSeconds = (nowSeconds / 60 + 2) * 60;
+            clock.set("+" + (dueSeconds - 28 - nowSeconds));
+
+            Conditions.await(
+                    "the run",
+                    TIMEOUT,
+                    () -> TestHttp.get(jobs).body().contains("job-minutely-" + dueSeconds + "000"));
         }
     }
 }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -74,7 +75,8 @@ final class JobService {
     void startFiring() {
         service.onLeader(
                 leader -> {
-                    leader.every(TICK, () -> fireDue(leader.replica()));
+                    AtomicLong latestMs = new AtomicLong(Long.MAX_VALUE);
+                    leader.every(TICK, () -> tick(leader.replica(), latestMs));
                     leader.every(RESCHEDULE_INTERVAL, () -> rescheduleSkipped(leader.replica()));
                     return LeaderContext.NOTHING_TO_CLOSE;
                 });
@@ -220,6 +222,15 @@ final class JobService {
                 List.of(call));
     }
 
+    /// @param latestMs the time of the last tick of this leader; `Long.MAX_VALUE` before the first
+    private void tick(Replica<ScheduledJobMachine, JobOutcome> leader, AtomicLong latestMs) {
+        long nowMs = leader.group().timeMs();
+        if (nowMs < latestMs.getAndSet(nowMs)) {
+            rescheduleSkipped(leader);
+        }
+        fireDue(leader);
+    }
+
     private void fireDue(Replica<ScheduledJobMachine, JobOutcome> leader) {
         long nowMs = leader.group().timeMs();
         for (ScheduledJob job : leader.machine().all()) {
@@ -231,13 +242,15 @@ final class JobService {
 
     /// Finds the jobs that would skip runs, because their due time is from a clock that was ahead.
     private void rescheduleSkipped(Replica<ScheduledJobMachine, JobOutcome> leader) {
-        long afterMs = leader.group().timeMs() + RESCHEDULE_INTERVAL.toMillis();
+        long nowMs = leader.group().timeMs();
+        long afterMs = nowMs + RESCHEDULE_INTERVAL.toMillis();
         for (ScheduledJob job : leader.machine().all()) {
             if (clock.allowsSteps()
                     && job.nextMs() > afterMs
                     && job.nextMs() != ScheduledJob.NEVER) {
-                long next = JobSchedule.parse(job.schedule(), job.zone()).next(afterMs);
-                if (next < job.nextMs()) {
+                JobSchedule schedule = JobSchedule.parse(job.schedule(), job.zone());
+                if (schedule.next(afterMs) < job.nextMs()) {
+                    long next = schedule.next(nowMs);
                     submit(
                             new ScheduledJobCommand.Rescheduled(job.name(), job.nextMs(), next),
                             true,
