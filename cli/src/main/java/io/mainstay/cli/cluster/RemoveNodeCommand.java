@@ -15,8 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// `mainstay cluster remove`
@@ -121,11 +124,23 @@ final class RemoveNodeCommand extends AdminCommand {
     private void awaitVoterRemoval(AdminClient client, @Nullable Object nodeId) {
         long previous = -1;
         for (long waitedMs = 0; waitedMs < TIMEOUT.toMillis(); waitedMs += POLL_INTERVAL_MS) {
-            long votes =
-                    CliJson.list(client.get("/cluster"), "groups").stream()
+            Object cluster = client.get("/cluster");
+            List<?> groups =
+                    CliJson.list(cluster, "groups").stream()
                             .filter(group -> CliJson.list(group, "voters").contains(nodeId))
-                            .count();
+                            .toList();
+            long votes = groups.size();
             if (votes == 0) {
+                return;
+            }
+            List<String> blocking = blockingNodes(cluster, groups);
+            if (!blocking.isEmpty()) {
+                if (!isJsonOutput() && !isQuiet()) {
+                    out().printf(
+                                    "%s cannot continue until these nodes are restarted or removed too: %s.%n",
+                                    QuantityFormatter.plural(votes, "raft group"),
+                                    String.join(", ", blocking));
+                }
                 return;
             }
             if (votes != previous && !isJsonOutput() && !isQuiet()) {
@@ -146,5 +161,27 @@ final class RemoveNodeCommand extends AdminCommand {
         throw new CliException(
                 ExitCode.TIMEOUT,
                 "the node was removed, but is still a voter in some raft groups: see 'mainstay cluster status --groups'");
+    }
+
+    /// Returns the names of the voters that are down, if each of the groups lacks a quorum without them.
+    private static List<String> blockingNodes(@Nullable Object cluster, List<?> groups) {
+        Set<String> names = new TreeSet<>();
+        for (Object group : groups) {
+            List<?> voters = CliJson.list(group, "voters");
+            List<?> members =
+                    CliJson.list(cluster, "nodes").stream()
+                            .filter(member -> voters.contains(CliJson.member(member, "node")))
+                            .toList();
+            List<String> down =
+                    members.stream()
+                            .filter(member -> "away".equals(CliJson.member(member, "state")))
+                            .map(member -> TextTable.text(CliJson.member(member, "name")))
+                            .toList();
+            if (down.isEmpty() || members.size() - down.size() > voters.size() / 2) {
+                return List.of();
+            }
+            names.addAll(down);
+        }
+        return List.copyOf(names);
     }
 }

@@ -109,6 +109,7 @@ class DamagedGroupsTest {
             List<Integer> lost = voters.subList(1, 3);
             lost.forEach(cluster::stop);
             Conditions.await("a leader of meta", TIMEOUT, () -> cluster.leader("meta") > 0);
+            StringBuilder output = new StringBuilder();
             for (int node : lost) {
                 Conditions.await(
                         "the plan",
@@ -121,11 +122,13 @@ class DamagedGroupsTest {
                 Conditions.await(
                         "the removal",
                         TIMEOUT,
-                        () ->
-                                cluster.tryCli("remove n" + node + " --yes --lose-data --no-wait")
-                                                .exitCode()
-                                        == 0);
+                        () -> {
+                            var result = cluster.tryCli("remove n" + node + " --yes --lose-data");
+                            output.append(result.out());
+                            return result.exitCode() == 0;
+                        });
             }
+            assertThat(output).containsOnlyOnce("restarted or removed too: n" + lost.getLast());
             cluster.awaitBalanced();
             assertThat(cluster.voters("1"))
                     .hasSize(3)
