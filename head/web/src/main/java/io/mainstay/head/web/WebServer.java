@@ -323,6 +323,7 @@ public final class WebServer implements AutoCloseable {
                     .config()
                     .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                     .maxMessagesPerRead(1);
+            pipeline.addBefore(context.name(), "slow-reader", new SlowReaderFilter());
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
             ClientTraffic client = HttpTrafficMeter.install(context, traffic, tls != null);
             RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
