@@ -207,7 +207,9 @@ public record NodeHealth(
                     problems);
             groupsDown(
                     recovering,
-                    "It should recover automatically within seconds; if it does not, check the log.",
+                    journal.isExhausted()
+                            ? "The disk is full. Free space; the node then recovers automatically."
+                            : "It should recover automatically within seconds; if it does not, check the log.",
                     problems);
         }
         if (halted) {
