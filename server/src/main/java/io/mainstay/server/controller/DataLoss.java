@@ -6,6 +6,8 @@ import io.mainstay.server.health.RaftGroupReport;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// The data that is lost when a node leaves the cluster.
 ///
@@ -15,8 +17,15 @@ record DataLoss(List<String> messages) {
 
     /// Returns the loss if no replica moves off the node first. A group counts even if it seems
     /// empty, because a client may be creating a queue in it.
-    static DataLoss withoutMoves(ClusterStatusSnapshot now, int node, GroupContents contents) {
-        List<Integer> groups = now.groupsOnlyOn(node);
+    ///
+    /// @param halted the replicated data groups that have no quorum without the node
+    static DataLoss withoutMoves(
+            ClusterStatusSnapshot now, int node, GroupContents contents, List<Integer> halted) {
+        List<Integer> groups = new ArrayList<>();
+        SortedSet<Integer> recoverable = new TreeSet<>(halted);
+        for (int id : now.groupsOnlyOn(node)) {
+            (hasOtherVoter(now, id, node) ? recoverable : groups).add(id);
+        }
         List<String> names = new ArrayList<>(contents.pinnedTo(node));
         names.addAll(contents.in(groups));
         List<String> messages = describe(names);
@@ -30,7 +39,15 @@ record DataLoss(List<String> messages) {
             messages.add(
                     "The data of its queues, topics and transactions is on no other node and will be lost.");
         }
-        return new DataLoss(messages);
+        return new DataLoss(messages).withMajoritiesOf(List.copyOf(recoverable));
+    }
+
+    /// Whether a group with one replica is in the middle of a move, and the other voter responds.
+    private static boolean hasOtherVoter(ClusterStatusSnapshot now, int id, int node) {
+        return now.isPlacedPerGroup()
+                && now.groups().get(id) instanceof RaftGroupReport group
+                && group.voters().stream()
+                        .anyMatch(voter -> voter != node && now.reports().containsKey(voter));
     }
 
     /// Returns the loss if the node stays until its data groups have moved.
@@ -54,7 +71,7 @@ record DataLoss(List<String> messages) {
     }
 
     /// Adds the data groups that have no quorum without the node.
-    DataLoss withMajoritiesOf(List<Integer> groups) {
+    private DataLoss withMajoritiesOf(List<Integer> groups) {
         List<String> all = new ArrayList<>(messages);
         if (!groups.isEmpty()) {
             all.add(

@@ -103,7 +103,7 @@ public record NodeRemovalPlan(
         if (now.isPlacedPerGroup() && now.hasDataReplicas(node)) {
             steps.add("Its data groups lack a replica until another node has rebuilt it.");
         }
-        DataLoss loss = DataLoss.withoutMoves(now, node, contents).withMajoritiesOf(halted);
+        DataLoss loss = DataLoss.withoutMoves(now, node, contents, halted);
         steps.addAll(loss.messages());
         steps.add(describeExit(now, node));
         return new NodeRemovalPlan("", loss, false, steps);

@@ -81,7 +81,7 @@ record NodeReplacementPlan(
                                 : "no other node may be lost."));
         DataLoss loss =
                 now.isPlacedPerGroup() && !now.reports().containsKey(node)
-                        ? DataLoss.withoutMoves(now, node, contents)
+                        ? DataLoss.withoutMoves(now, node, contents, List.of())
                         : DataLoss.afterMoves(now, node, contents);
         steps.addAll(loss.messages());
         steps.add(

@@ -158,6 +158,18 @@ class PerGroupPlansTest {
     }
 
     @Test
+    void onlyReplicaThatHasLostItsMoveTargetIsNotListedAsLost() {
+        moveOnlyReplicaToNodeTwo(List.of());
+
+        assertThat(NodeRemovalPlan.immediate(without(2), 2, CONTENTS).loss().messages())
+                .singleElement()
+                .asString()
+                .contains("have no quorum: 3.");
+        assertThat(NodeRemovalPlan.immediate(without(2, 6), 2, CONTENTS).loss().messages())
+                .anyMatch(message -> message.contains("topic clicks"));
+    }
+
+    @Test
     void nodeIsEmptiedOnlyIfEnoughOthersRemain() {
         intent.put(4, DataGroup.settled(4, 5, NODES.subList(0, 5), 1));
         assertThat(ReplicaMovePlan.evacuation(without(), members, 1, 6).moves()).hasSize(1);
