@@ -41,6 +41,13 @@ final class BodyMemory implements AutoCloseable {
         return fits;
     }
 
+    /// Like [#tryGrowTo], but leaves half of the pool to the bodies that must be buffered.
+    boolean tryGrowIntoSpare(long bodyBytes) {
+        long added = bodyBytes * copies - countedBytes;
+        return added <= 0
+                || (pool.usedBytes() + added <= pool.limitBytes() / 2 && tryGrowTo(bodyBytes));
+    }
+
     /// Releases the charge, which may grow again.
     @Override
     public void close() {

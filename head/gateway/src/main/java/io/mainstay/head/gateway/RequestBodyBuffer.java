@@ -12,14 +12,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Buffers the body of one request. Chunks wait here until there is an upstream connection, and are
-/// retained up to a limit if the request may be retried.
+/// retained if the request may be retried: a small body always, and a large one if its route
+/// repeats requests and the pool has memory to spare.
 final class RequestBodyBuffer {
 
-    /// Above this limit, reading from the client pauses, or the request can no longer be retried.
+    /// Above this limit, reading from the client pauses until there is a connection, and the body
+    /// counts as large.
     static final int MAX_BUFFERED_BYTES = 64 << 10;
 
     /// The chunks, and the array that a filter gets.
     private static final int COPIES = 2;
+
+    /// The heap that a retained chunk takes beside its bytes. A client can send a byte at a time.
+    private static final int CHUNK_OVERHEAD_BYTES = 128;
 
     private boolean chunked;
     private final boolean retainForRetry;
@@ -29,6 +34,7 @@ final class RequestBodyBuffer {
     private boolean replayable = true;
     private boolean complete;
     private boolean isRetryPromised;
+    private boolean retainsLarge;
     private @Nullable UpstreamChannel upstream;
     private int aggregationLimit;
     private @Nullable CompletableFuture<byte @Nullable []> aggregation;
@@ -44,9 +50,10 @@ final class RequestBodyBuffer {
     /// Reserves the memory that keeps the body replayable.
     ///
     /// @param length negative if it is unknown; [#add] then reserves it
-    /// @return false if there is no such memory now
+    /// @return false if a small body has no such memory now. A large one is then sent once
     boolean reserveForRetry(long length) {
         isRetryPromised = length <= MAX_BUFFERED_BYTES;
+        retainsLarge = replayable && (isRetryPromised || memory.tryGrowIntoSpare(length));
         return !isRetryPromised || !replayable || memory.tryGrowTo(length);
     }
 
@@ -62,12 +69,11 @@ final class RequestBodyBuffer {
             }
             return memory.tryGrowTo(bufferedBytes);
         }
-        boolean fits =
-                retainForRetry
-                        && replayable
-                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES;
-        boolean retained = fits && memory.tryGrowTo(bufferedBytes + chunk.readableBytes());
-        if (fits && !retained && isRetryPromised) {
+        long bytes = (long) bufferedBytes + chunk.readableBytes();
+        boolean wanted = retainForRetry && replayable;
+        boolean small = bytes <= MAX_BUFFERED_BYTES;
+        boolean retained = wanted && (small ? memory.tryGrowTo(bytes) : tryRetainLarge(bytes));
+        if (wanted && small && !retained && isRetryPromised) {
             chunk.release();
             return false;
         }
@@ -79,6 +85,12 @@ final class RequestBodyBuffer {
         }
         channel.sendBody(chunk);
         return true;
+    }
+
+    private boolean tryRetainLarge(long bytes) {
+        return retainsLarge
+                && bytes <= Integer.MAX_VALUE / 2
+                && memory.tryGrowIntoSpare(bytes + (long) chunks.size() * CHUNK_OVERHEAD_BYTES);
     }
 
     /// Buffers the whole body and returns it once it is complete. Must be called before there is a
@@ -158,7 +170,7 @@ final class RequestBodyBuffer {
         upstream = connection;
         List<ByteBuf> waiting = List.copyOf(chunks);
         waiting.forEach(chunk -> connection.sendBody(chunk.retainedDuplicate()));
-        if (!retainForRetry || bufferedBytes > MAX_BUFFERED_BYTES) {
+        if (!retainForRetry || (bufferedBytes > MAX_BUFFERED_BYTES && !retainsLarge)) {
             if (!waiting.isEmpty()) {
                 discard();
             }

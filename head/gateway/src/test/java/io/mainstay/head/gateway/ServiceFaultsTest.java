@@ -8,12 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Tests services that refuse connections, hang, disconnect or send invalid responses.
 class ServiceFaultsTest {
@@ -197,6 +202,54 @@ class ServiceFaultsTest {
         }
         assertThat(gateway.sendAndRead(POST, 1) + gateway.sendAndRead(POST, 1))
                 .contains("HTTP/1.1 503 Service");
+    }
+
+    @Test
+    void aLargeBodyIsRetriedAndPassedToAFallback() throws Exception {
+        ScriptedService bad = service(ServiceFaultsTest::rejectAfterReading);
+        ScriptedService good =
+                service(
+                        (head, _, in, out) ->
+                                ok(
+                                        out,
+                                        "hash "
+                                                + Arrays.hashCode(
+                                                        in.readNBytes(
+                                                                ScriptedService.length(head)))));
+        gateway.service("ORDERS", bad.port(), good.port());
+        gateway.route("retry", "lb://orders", "Path=/retry", "Retry=2,SERVICE_UNAVAILABLE,POST")
+                .route("good", good.url(), "Path=/good")
+                .route(
+                        "breaker",
+                        service(
+                                        (head, _, in, _) ->
+                                                in.readNBytes(ScriptedService.length(head)).length
+                                                        < 0)
+                                .url(),
+                        "Path=/breaker",
+                        "CircuitBreaker=orders, forward:/good");
+        String body =
+                IntStream.range(0, 100_000)
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(","));
+        String expected = "hash " + Arrays.hashCode(body.getBytes(StandardCharsets.US_ASCII));
+
+        for (String path : List.of("/retry", "/retry", "/retry", "/retry", "/breaker")) {
+            assertThat(gateway.sendAndRead(post(path, body), 1)).endsWith(expected);
+        }
+        assertThat(bad.heads()).isNotEmpty();
+    }
+
+    private static boolean rejectAfterReading(
+            String head, int number, InputStream in, OutputStream out) throws IOException {
+        in.skipNBytes(ScriptedService.length(head));
+        ScriptedService.write(out, "HTTP/1.1 503 Sorry\r\nContent-Length: 0\r\n\r\n");
+        return true;
+    }
+
+    private static String post(String path, String body) {
+        return "POST %s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s"
+                .formatted(path, body.length(), body);
     }
 
     @Test
