@@ -120,7 +120,7 @@ final class ClusterStatusCommand extends AdminCommand {
         for (Object group : CliJson.list(response, "groups")) {
             table.row(
                     CliJson.member(group, "name"),
-                    NodeDisplayName.inCluster(response, CliJson.member(group, "leader")),
+                    leader(response, group),
                     names(response, group, "voters"),
                     CliJson.member(group, "factor"),
                     inSync(group),
@@ -143,6 +143,12 @@ final class ClusterStatusCommand extends AdminCommand {
                     CliJson.member(move, "percent") + " %");
         }
         return table;
+    }
+
+    private static String leader(@Nullable Object response, @Nullable Object group) {
+        return CliJson.member(group, "leader") instanceof Number node && node.intValue() >= 0
+                ? NodeDisplayName.inCluster(response, node)
+                : "none";
     }
 
     private static String inSync(@Nullable Object group) {

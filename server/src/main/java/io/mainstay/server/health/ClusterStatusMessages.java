@@ -25,9 +25,18 @@ public final class ClusterStatusMessages {
         this.quorum = new ClusterQuorum(snapshot);
     }
 
-    /// Describes the fault tolerance and names the impaired nodes.
+    /// Describes the fault tolerance, and names the leaderless groups and the impaired nodes.
     public String summary() {
         StringBuilder text = new StringBuilder(faultToleranceSummary());
+        List<RaftGroupReport> leaderless = snapshot.leaderlessUnreplicatedGroups();
+        if (!leaderless.isEmpty() && quorum.haltedGroups().isEmpty()) {
+            text.append(" Unreplicated raft groups without a leader are unavailable: ")
+                    .append(
+                            leaderless.stream()
+                                    .map(RaftGroupReport::name)
+                                    .collect(Collectors.joining(", ")))
+                    .append('.');
+        }
         snapshot.impairments()
                 .forEach(
                         (node, item) ->

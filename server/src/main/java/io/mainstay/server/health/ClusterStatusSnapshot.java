@@ -166,6 +166,14 @@ public record ClusterStatusSnapshot(
         return group.isDataGroup() && (group.voters().size() == 1 || hasFactorOne(group));
     }
 
+    /// Returns the unreplicated groups of a cluster that have no leader. They are unavailable, but
+    /// do not halt the cluster.
+    List<RaftGroupReport> leaderlessUnreplicatedGroups() {
+        return groups().values().stream()
+                .filter(group -> names.size() > 1 && isUnreplicated(group) && leader(group) < 0)
+                .toList();
+    }
+
     /// Returns the ids of the unreplicated groups that cannot continue without the node.
     public List<Integer> groupsOnlyOn(int node) {
         return groups().values().stream()
@@ -317,7 +325,11 @@ public record ClusterStatusSnapshot(
                 isPlacedPerGroup()
                         && groups().values().stream()
                                 .anyMatch(group -> group.isDataGroup() && isUnderReplicated(group));
-        return complete && fullyRedundant && !lacksReplicas && impairments.isEmpty()
+        return complete
+                        && fullyRedundant
+                        && !lacksReplicas
+                        && impairments.isEmpty()
+                        && leaderlessUnreplicatedGroups().isEmpty()
                 ? State.HEALTHY
                 : State.DEGRADED;
     }

@@ -97,6 +97,23 @@ class ClusterStatusSnapshotTest {
         assertThat(leaderless.lag(meta)).isEqualTo(Map.of(2, 0L, 3, 0L));
     }
 
+    @Test
+    void anUnreplicatedGroupWithoutALeaderIsNamed() {
+        ClusterStatusSnapshot all = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
+        reports.put(
+                1,
+                List.of(
+                        meta(List.of(1, 2, 3), 20_000),
+                        new RaftGroupReport(QUEUES, "orders", 1, -1, List.of(1), 9, 10)));
+        ClusterStatusSnapshot leaderless =
+                new ClusterStatusSnapshot(all.names(), reports, Map.of(), Map.of(), Map.of());
+
+        assertThat(all.messages().summary()).doesNotContain("unavailable");
+        assertThat(leaderless.messages().summary()).endsWith("unavailable: orders.");
+        assertThat(leaderless.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+    }
+
     /// Five nodes, three of which have data replicas.
     private static ClusterStatusSnapshot five(Integer... up) {
         ClusterStatusSnapshot all = snapshot(5, List.of(1, 2, 3, 4, 5), up);
