@@ -360,6 +360,30 @@ class TcpClusterTest {
     }
 
     @Test
+    void logThatIsKeptForFollowersIsDeletedBelowTheWatermark() throws Exception {
+        snapshotEntries = 2 << 20;
+        start(true);
+        ClusterNode leader = leader();
+        RaftGroup group = leader.groups.group(1);
+        for (int snapshots = 0; snapshots < 2; snapshots++) {
+            long previous = group.status().snapshotOffset();
+            for (int i = 0; i < 5; i++) {
+                CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
+                group.propose(SteppedNode.proposal(Durability.QUORUM_FSYNC, done, 1, 500_000));
+                assertThat(done.get()).isInstanceOf(ProposalOutcome.Applied.class);
+            }
+            await().atMost(LONG).until(() -> group.status().snapshotOffset() > previous);
+        }
+        long snapshot = group.status().snapshotOffset();
+        assertThat(group.status().logStartOffset()).isLessThan(snapshot);
+
+        leader.freeBytes = WATERMARK_BYTES / 2;
+        leader.journal.checkFreeSpace();
+
+        await().atMost(LONG).until(() -> group.status().logStartOffset() >= snapshot);
+    }
+
+    @Test
     void pausedAppendsResumeByThemselves() throws Exception {
         start(true);
         ClusterNode leader = leader();
