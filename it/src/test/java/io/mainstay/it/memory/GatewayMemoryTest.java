@@ -257,6 +257,20 @@ class GatewayMemoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/retry/held", "/plain/held"})
+    void uploadsInChunksOfOneByteTakeLittleMemory(String path) throws Exception {
+        long idleBytes = FullStores.liveBytes(node);
+        String head = "POST " + path + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n";
+        String upload = head + "1\r\nx\r\n".repeat(60_000);
+        for (int i = 0; i < 100; i++) {
+            sendAndStall(upload);
+        }
+        assertThat(held.tryAcquire(100, 1, TimeUnit.MINUTES)).isTrue();
+
+        assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(32 << 20);
+    }
+
     @Test
     void aRequestThatWaitsForItsServiceKeepsNoBody() throws Exception {
         String body = "{\"a\":\"" + "x".repeat(900_000) + "\"}";

@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,13 +24,16 @@ final class RequestBodyBuffer {
     /// The chunks, and the array that a filter gets.
     private static final int COPIES = 2;
 
-    /// The heap that a retained chunk takes beside its bytes. A client can send a byte at a time.
-    private static final int CHUNK_OVERHEAD_BYTES = 128;
+    private static final int MAX_TAIL_BYTES = 16 << 10;
 
     private boolean chunked;
     private final boolean retainForRetry;
     private final BodyMemory memory;
     private final List<ByteBuf> chunks = new ArrayList<>(0);
+
+    /// The last of the chunks if it is a copy of small ones. A client can send a byte at a time.
+    private @Nullable ByteBuf tail;
+
     private int bufferedBytes;
     private boolean replayable = true;
     private boolean complete;
@@ -62,8 +66,8 @@ final class RequestBodyBuffer {
     boolean add(ByteBuf chunk) {
         UpstreamChannel channel = upstream;
         if (channel == null) {
-            chunks.add(chunk);
-            bufferedBytes += chunk.readableBytes();
+            retain(chunk);
+            chunk.release();
             if (aggregation != null && bufferedBytes > aggregationLimit) {
                 aggregation.complete(null);
             }
@@ -78,8 +82,7 @@ final class RequestBodyBuffer {
             return false;
         }
         if (retained) {
-            bufferedBytes += chunk.readableBytes();
-            chunks.add(chunk.retainedDuplicate());
+            retain(chunk);
         } else if (chunk.isReadable()) {
             discard();
         }
@@ -87,10 +90,23 @@ final class RequestBodyBuffer {
         return true;
     }
 
+    private void retain(ByteBuf chunk) {
+        int bytes = chunk.readableBytes();
+        bufferedBytes += bytes;
+        if (bytes >= Http1MessageReader.SMALL_CHUNK_BYTES || chunks.isEmpty()) {
+            tail = null;
+            chunks.add(chunk.retainedDuplicate());
+            return;
+        }
+        if (tail == null || tail.maxWritableBytes() < bytes) {
+            tail = Unpooled.buffer(bytes, MAX_TAIL_BYTES);
+            chunks.add(tail);
+        }
+        tail.writeBytes(chunk, chunk.readerIndex(), bytes);
+    }
+
     private boolean tryRetainLarge(long bytes) {
-        return retainsLarge
-                && bytes <= Integer.MAX_VALUE / 2
-                && memory.tryGrowIntoSpare(bytes + (long) chunks.size() * CHUNK_OVERHEAD_BYTES);
+        return retainsLarge && bytes <= Integer.MAX_VALUE / 2 && memory.tryGrowIntoSpare(bytes);
     }
 
     /// Buffers the whole body and returns it once it is complete. Must be called before there is a
@@ -131,6 +147,7 @@ final class RequestBodyBuffer {
     void replace(byte[] newBody) {
         chunks.forEach(ByteBuf::release);
         chunks.clear();
+        tail = null;
         chunks.add(Unpooled.wrappedBuffer(newBody));
         bufferedBytes = newBody.length;
         chunked = false;
@@ -194,6 +211,7 @@ final class RequestBodyBuffer {
     void discard() {
         chunks.forEach(ByteBuf::release);
         chunks.clear();
+        tail = null;
         bufferedBytes = 0;
         replayable = false;
         // Its result is a copy of the body.

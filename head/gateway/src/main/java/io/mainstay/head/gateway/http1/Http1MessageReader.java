@@ -16,13 +16,17 @@ import java.util.Arrays;
 ///      ├─► UNTIL_CLOSE                         │
 ///      └───────────────────────────────────────┘
 /// ```
-/// Bodies are delivered as slices of the input. Only an incomplete head or line is buffered.
+/// Bodies are delivered as slices of the input, except that the small chunks of one read are merged.
+/// Only an incomplete head or line is buffered.
 /// Confined to the connection's event loop.
 public final class Http1MessageReader {
 
     private static final int MAX_HEAD_BYTES = 32 << 10;
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_TRAILER_BYTES = 8 << 10;
+
+    /// Below this size, the objects for a slice and its write take more memory than its bytes.
+    public static final int SMALL_CHUNK_BYTES = 512;
 
     /// Bytes buffered for a slow reader before reading from the other side pauses. Larger than most
     /// responses, because pausing and resuming cost system calls.
@@ -70,6 +74,9 @@ public final class Http1MessageReader {
     private int trailerLineStart;
     private boolean expectLineFeed;
 
+    /// The small chunks of the current read that are not delivered yet.
+    private @Nullable ByteBuf merged;
+
     public Http1MessageReader(ReadListener listener) {
         this.listener = listener;
     }
@@ -81,6 +88,14 @@ public final class Http1MessageReader {
 
     /// Reads as much as possible. Bytes remain in `in` while [ReadListener#isPaused] is true.
     public void read(ByteBuf in) throws BadMessageException {
+        try {
+            readMessages(in);
+        } finally {
+            deliverMerged();
+        }
+    }
+
+    private void readMessages(ByteBuf in) throws BadMessageException {
         while (in.isReadable() && !listener.isPaused()) {
             switch (state) {
                 case HEAD -> readHead(in);
@@ -126,8 +141,27 @@ public final class Http1MessageReader {
 
     private void readBodyBytes(ByteBuf in) {
         int length = (int) Math.min(remaining, in.readableBytes());
-        remaining -= length;
-        listener.onBody(in.readRetainedSlice(length));
+        if (state == State.CHUNK && length < SMALL_CHUNK_BYTES) {
+            remaining -= length;
+            if (merged == null) {
+                merged = in.alloc().buffer(length);
+            }
+            merged.writeBytes(in, length);
+        } else if (merged != null) {
+            // The listener may pause or close in response, so the next chunk waits for the loop.
+            deliverMerged();
+        } else {
+            remaining -= length;
+            listener.onBody(in.readRetainedSlice(length));
+        }
+    }
+
+    private void deliverMerged() {
+        ByteBuf chunks = merged;
+        if (chunks != null) {
+            merged = null;
+            listener.onBody(chunks);
+        }
     }
 
     private void endMessage(HeaderFields trailers) {
@@ -255,6 +289,9 @@ public final class Http1MessageReader {
         partialLength = 0;
         remaining = size;
         trailerLineStart = 0;
+        if (size == 0) {
+            deliverMerged();
+        }
         state = size == 0 ? State.TRAILERS : State.CHUNK;
     }
 

@@ -55,12 +55,16 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
     /// A frame keeps the whole read buffer of which it is a slice.
     private static final int COPIES = 2;
 
+    /// Counted for the objects of each waiting frame, which may have a single byte.
+    private static final int FRAME_BYTES = 64;
+
     /// The first handler of a stream.
     private final class Share extends ChannelDuplexHandler {
         private final Http2FrameStream stream;
         private final Runnable onNoMemory;
         private long bytes;
         private long deliveredBytes;
+        private int frames;
         private long progressSecond;
 
         Share(Http2FrameStream stream, Runnable onNoMemory) {
@@ -72,6 +76,10 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof Http2DataFrame data) {
                 deliveredBytes += data.content().readableBytes();
+                if (frames > 0 && data.content().isReadable()) {
+                    frames--;
+                    totalFrames--;
+                }
             }
             context.fireChannelRead(message);
         }
@@ -99,6 +107,9 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
             waiting.remove(this);
             if (bytes > 0) {
                 markWaiting();
+            } else {
+                totalFrames -= frames;
+                frames = 0;
             }
             if (totalBytes < grownBytes) {
                 resize();
@@ -133,6 +144,7 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
     private final MemoryAccount memory;
     private @Nullable Http2FrameCodec codec;
     private long totalBytes;
+    private long totalFrames;
     private long receivedBytes;
 
     /// The part of the window that stands for waiting data.
@@ -151,7 +163,7 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
     public void add(Http2StreamChannel stream, Runnable onNoMemory) {
         Share share = new Share(stream.stream(), onNoMemory);
         shares.put(stream.stream(), share);
-        stream.pipeline().addFirst(share);
+        stream.pipeline().addFirst(share, new SmallFrameMerger());
     }
 
     /// Whether waiting data takes a part of the window from the other streams.
@@ -177,6 +189,8 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
                 && data.content().isReadable()) {
             int bytes = data.content().readableBytes();
             share.bytes += bytes;
+            share.frames++;
+            totalFrames++;
             totalBytes += bytes;
             receivedBytes += bytes;
             share.markWaiting();
@@ -195,7 +209,7 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
             return;
         }
         resize();
-        while (totalBytes > ALLOWANCE_BYTES && isStarved() && pool.isOverdrawn()) {
+        while (countedBytes() > 0 && isStarved() && pool.isOverdrawn()) {
             waiting.getFirst().end();
             resize();
         }
@@ -203,14 +217,17 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
         setTimer(context);
     }
 
+    private long countedBytes() {
+        long bytes = totalBytes + totalFrames * FRAME_BYTES;
+        return bytes > ALLOWANCE_BYTES + FRAME_BYTES ? bytes : 0;
+    }
+
     /// Adapts the window and the charge to the waiting data.
     private void resize() {
-        if (totalBytes <= Math.max(grownBytes, ALLOWANCE_BYTES) || !pool.isFull()) {
+        if (totalBytes <= grownBytes || countedBytes() == 0 || !pool.isFull()) {
             grownBytes = totalBytes;
         }
-        long change =
-                COPIES * (bonusBytes + (totalBytes > ALLOWANCE_BYTES ? totalBytes : 0))
-                        - memory.heldBytes();
+        long change = COPIES * (bonusBytes + countedBytes()) - memory.heldBytes();
         if (change > 0) {
             memory.add(change);
         } else {
