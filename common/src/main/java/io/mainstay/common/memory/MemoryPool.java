@@ -143,6 +143,15 @@ public final class MemoryPool {
         }
     }
 
+    /// Like [#tryAdd(long)], but counts nothing. For a holder that counts through [#resize].
+    public boolean wouldAdmit(long bytes) {
+        if (usedBytes.get() + bytes <= limitBytes()) {
+            return true;
+        }
+        (parent == null ? this : parent).hasRejected = true;
+        return false;
+    }
+
     /// Counts the bytes unless the pool is full. The last request exceeds the limit, so that small
     /// ones cannot starve a large one.
     ///

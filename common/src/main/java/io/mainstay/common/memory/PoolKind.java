@@ -81,6 +81,11 @@ public enum PoolKind {
     ROCKETMQ_READS("rocketmq-reads", Branch.BUFFERS, 24, "Reads above 128 KiB that are being sent"),
     ROCKETMQ_CLIENTS("rocketmq-clients", Branch.BUFFERS, 8, "Group members and subscriptions"),
     ZNODE_WRITES("znode-writes", Branch.BUFFERS, 32, "Large znode writes in flight"),
+    ZNODE_WATCHES(
+            "znode-watches",
+            Branch.BUFFERS,
+            3,
+            "Watches of ZooKeeper clients, about 130 bytes each plus the path"),
     REDIS_COMMANDS(
             "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
     REDIS_SUBSCRIPTIONS("redis-subscriptions", Branch.BUFFERS, 16, "Channels and patterns"),

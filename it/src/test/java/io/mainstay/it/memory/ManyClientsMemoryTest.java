@@ -19,6 +19,12 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,9 +41,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -289,6 +298,68 @@ class ManyClientsMemoryTest {
                         })
                 .hasStackTraceContaining("no memory for more channels");
         assertThat(first.isOpen()).isTrue();
+    }
+
+    @Test
+    void watchesAreCountedAndThenRejected() throws Exception {
+        ZooKeeper modest = connectZooKeeper();
+        long idleBytes = FullStores.liveBytes(node);
+        for (int i = 0; i < 10; i++) {
+            assertThat(watch(connectZooKeeper(), "/shared/")).containsOnly(Code.NONODE);
+        }
+        ZooKeeper first = connectZooKeeper();
+        assertThat(watch(first, "/own/")).containsOnly(Code.NONODE);
+        assertThat(FullStores.liveBytes(node) - idleBytes)
+                .isLessThan(FullStores.bytes(node, "buffers.usedBytes") * 11 / 10);
+
+        ZooKeeper last = connectZooKeeper();
+        Set<Code> results = new HashSet<>();
+        for (int i = 0; i < 100 && !results.contains(Code.BADARGUMENTS); i++) {
+            results.addAll(watch(last, "/many-" + i + "/"));
+        }
+        assertThat(results).containsExactlyInAnyOrder(Code.NONODE, Code.BADARGUMENTS);
+        assertThatThrownBy(
+                        () ->
+                                last.addWatch(
+                                        "/" + "p".repeat(100_000),
+                                        _ -> {},
+                                        AddWatchMode.PERSISTENT))
+                .isInstanceOf(KeeperException.BadArgumentsException.class);
+        assertThat(first.exists(watchedPath("/own/", 0), true)).isNull();
+
+        CountDownLatch fired = new CountDownLatch(1);
+        assertThat(modest.exists("/lock", _ -> fired.countDown())).isNull();
+        modest.create("/lock", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        assertThat(fired.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    private ZooKeeper connectZooKeeper() throws IOException {
+        ZooKeeper client =
+                new ZooKeeper(node.address() + ":" + node.zooKeeperPort(), 40_000, _ -> {});
+        clients.add(client);
+        return client;
+    }
+
+    private static String watchedPath(String prefix, int number) {
+        return prefix + "announcements/realtime-task-host-%05d.example:8100".formatted(number);
+    }
+
+    /// Watches 10,000 paths, and returns the distinct results.
+    private static Set<Code> watch(ZooKeeper client, String prefix) throws InterruptedException {
+        Set<Code> results = ConcurrentHashMap.newKeySet();
+        CountDownLatch done = new CountDownLatch(10_000);
+        for (int i = 0; i < 10_000; i++) {
+            client.exists(
+                    watchedPath(prefix, i),
+                    true,
+                    (code, _, _, _) -> {
+                        results.add(Code.get(code));
+                        done.countDown();
+                    },
+                    null);
+        }
+        assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
+        return results;
     }
 
     /// The scripts are so much work that they cause a snapshot.

@@ -7,6 +7,7 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.common.setting.Setting;
@@ -149,7 +150,10 @@ public final class CoordinationDomain implements Domain {
                 || group.kind().number(group.id()) > CoordinationTrees.MAX_TREES) {
             return List.of();
         }
-        TreeRuntime tree = new TreeRuntime(group.kind().number(group.id()));
+        TreeRuntime tree =
+                new TreeRuntime(
+                        group.kind().number(group.id()),
+                        context.platform().memory().pool(PoolKind.ZNODE_WATCHES));
         trees.put(tree.number, tree);
         return List.of(tree.machine);
     }

@@ -1,6 +1,7 @@
 package io.mainstay.coordination.service;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
@@ -15,15 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class TreeRuntime {
 
     final int number;
-    final WatchManager watches = new WatchManager();
-    final CoordinationMachine machine = new CoordinationMachine(watches);
+    final WatchManager watches;
+    final CoordinationMachine machine;
 
     /// `null` before [#start].
     volatile @Nullable CoordinationService service;
 
     /// @param number the tree number, see [io.mainstay.coordination.api.CoordinationTrees]
-    TreeRuntime(int number) {
+    TreeRuntime(int number, MemoryPool watchMemory) {
         this.number = number;
+        this.watches = new WatchManager(watchMemory);
+        this.machine = new CoordinationMachine(watches);
     }
 
     void start(

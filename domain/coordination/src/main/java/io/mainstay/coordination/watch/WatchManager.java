@@ -1,6 +1,7 @@
 package io.mainstay.coordination.watch;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeListener;
 import io.mainstay.coordination.tree.Znode;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Publishes the tree that readers see, and fires the watches when it changes.
 ///
@@ -34,10 +36,14 @@ import java.util.function.Predicate;
 /// Thread-safe.
 public final class WatchManager implements TreeListener {
 
+    /// The watches that each client may have in a full pool, so that locks and elections continue.
+    private static final int ALLOWANCE_BYTES = 8 << 10;
+
+    private final MemoryPool pool;
     private final Object lock = new Object();
 
     /// Guarded by [#lock].
-    private final WatchTable table = new WatchTable();
+    private final WatchTable table;
 
     private volatile ZnodeTree tree = ZnodeTree.empty();
 
@@ -50,11 +56,13 @@ public final class WatchManager implements TreeListener {
     private final Map<String, WatchManager> namespaces = new ConcurrentHashMap<>();
 
     /// Creates the manager of `default`.
-    public WatchManager() {
-        this(null);
+    public WatchManager(MemoryPool pool) {
+        this(pool, null);
     }
 
-    private WatchManager(@Nullable WatchManager base) {
+    private WatchManager(MemoryPool pool, @Nullable WatchManager base) {
+        this.pool = pool;
+        this.table = new WatchTable(pool);
         this.base = base;
     }
 
@@ -63,7 +71,7 @@ public final class WatchManager implements TreeListener {
     public WatchManager in(String namespace) {
         return namespace.equals(NamespaceName.DEFAULT)
                 ? this
-                : namespaces.computeIfAbsent(namespace, _ -> new WatchManager(this));
+                : namespaces.computeIfAbsent(namespace, _ -> new WatchManager(pool, this));
     }
 
     /// Reads the shared zxid first: every change up to it is then in the tree.
@@ -185,6 +193,40 @@ public final class WatchManager implements TreeListener {
         for (String at = event.path(); at.length() > 1; ) {
             at = ZnodePath.parent(at);
             table.fire(at, WatchKind.RECURSIVE.bit, 0, notifier);
+        }
+    }
+
+    /// Whether there is memory for a watch on the path. The methods that set watches do not check.
+    public boolean hasRoom(String path, ZnodeWatcher watcher) {
+        if (hasRoom(WatchTable.maxBytes(path), watcher)) {
+            return true;
+        }
+        synchronized (lock) {
+            return table.kinds(path, watcher) != 0;
+        }
+    }
+
+    /// Whether there is memory for [#restoreWatches].
+    public boolean hasRoom(ResumedWatches resumed, ZnodeWatcher watcher) {
+        return hasRoom(
+                Stream.of(
+                                resumed.data,
+                                resumed.exists,
+                                resumed.children,
+                                resumed.persistent,
+                                resumed.recursive)
+                        .flatMap(List::stream)
+                        .mapToLong(WatchTable::maxBytes)
+                        .sum(),
+                watcher);
+    }
+
+    private boolean hasRoom(long bytes, ZnodeWatcher watcher) {
+        if (pool.wouldAdmit(bytes)) {
+            return true;
+        }
+        synchronized (lock) {
+            return !pool.isOverdrawn() && table.holdsAtMost(watcher, ALLOWANCE_BYTES - bytes);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.mainstay.coordination.watch;
 
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.MemoryPool;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
@@ -15,6 +18,14 @@ import java.util.function.Consumer;
 /// is removed without a lookup.
 final class WatchTable {
 
+    /// A [Watch] and its entry in the path's map.
+    private static final int WATCH_BYTES = 88;
+
+    /// A path's map and its entry in [#byPath].
+    private static final int PATH_BYTES = 128;
+
+    private final MemoryPool pool;
+
     /// The watches by path, in the order in which they were set.
     private final Map<String, Map<ZnodeWatcher, Watch>> byPath = new HashMap<>();
 
@@ -23,6 +34,7 @@ final class WatchTable {
 
     private int count;
     private int recursiveCount;
+    private long heapBytes;
 
     private static final class Watch {
         private final ZnodeWatcher watcher;
@@ -37,6 +49,41 @@ final class WatchTable {
         }
     }
 
+    /// @param pool is charged for every watch, regardless of its limit
+    WatchTable(MemoryPool pool) {
+        this.pool = pool;
+    }
+
+    /// Returns the heap that a watch on the path takes at most.
+    static long maxBytes(String path) {
+        return watchBytes(path) + pathBytes(path);
+    }
+
+    private static long watchBytes(String path) {
+        return WATCH_BYTES + HeapSize.of(path);
+    }
+
+    /// The key can outlive the watch whose string it is.
+    private static long pathBytes(String path) {
+        return PATH_BYTES + HeapSize.of(path);
+    }
+
+    private void charge(long bytes) {
+        pool.resize(heapBytes, heapBytes + bytes);
+        heapBytes += bytes;
+    }
+
+    /// Whether the watcher's watches take at most `bytes`. Takes time proportional to `bytes`.
+    boolean holdsAtMost(ZnodeWatcher watcher, long bytes) {
+        long left = bytes;
+        for (Watch watch = firstByWatcher.get(watcher);
+                watch != null && left >= 0;
+                watch = watch.next) {
+            left -= maxBytes(watch.path);
+        }
+        return left >= 0;
+    }
+
     /// Returns the mask of the watcher's watches on the path, or 0 if it has none.
     int kinds(String path, ZnodeWatcher watcher) {
         Watch watch = watchesAt(path).get(watcher);
@@ -49,12 +96,24 @@ final class WatchTable {
 
     void add(String path, ZnodeWatcher watcher, WatchKind kind) {
         Watch watch =
-                byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>(2))
+                byPath.computeIfAbsent(path, this::newPath)
                         .computeIfAbsent(watcher, _ -> link(new Watch(watcher, path)));
         setKinds(watch, watch.kinds | kind.bit);
     }
 
+    private Map<ZnodeWatcher, Watch> newPath(String path) {
+        charge(pathBytes(path));
+        return new LinkedHashMap<>(2);
+    }
+
+    private void removePath(String path) {
+        if (byPath.remove(path) != null) {
+            charge(-pathBytes(path));
+        }
+    }
+
     private Watch link(Watch watch) {
+        charge(watchBytes(watch.path));
         Watch first = firstByWatcher.put(watch.watcher, watch);
         if (first != null) {
             watch.next = first;
@@ -73,6 +132,7 @@ final class WatchTable {
             return;
         }
         count--;
+        charge(-watchBytes(watch.path));
         if (watch.next != null) {
             watch.next.previous = watch.previous;
         }
@@ -97,7 +157,7 @@ final class WatchTable {
             watches.remove(watcher);
         }
         if (watches.isEmpty()) {
-            byPath.remove(path);
+            removePath(path);
         }
         return true;
     }
@@ -124,7 +184,7 @@ final class WatchTable {
             }
         }
         if (removedCount == watches.size()) {
-            byPath.remove(path);
+            removePath(path);
         } else if (removedCount > 0) {
             watches.values().removeIf(watch -> watch.kinds == 0);
         }

@@ -3,6 +3,7 @@ package io.mainstay.coordination.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.CoordinationLimits;
@@ -46,7 +47,7 @@ final class SimulatedTree {
     /// One run of a node, from start to crash.
     final class Node {
         final SimHost host;
-        final WatchManager watches = new WatchManager();
+        final WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
         final CoordinationMachine machine = new CoordinationMachine(watches);
         private @Nullable CoordinationService service;
 

@@ -3,6 +3,7 @@ package io.mainstay.coordination.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.IdAllocator;
@@ -33,7 +34,7 @@ import java.util.List;
 
 class NamespaceStateTest {
 
-    private final WatchManager watches = new WatchManager();
+    private final WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
     private final CoordinationMachine machine = new CoordinationMachine(watches);
 
     private Object apply(String namespace, long quota, CoordinationCommand command) {

@@ -2,6 +2,7 @@ package io.mainstay.coordination.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 
 class WatchManagerTest {
 
-    private final WatchManager watches = new WatchManager();
+    private final WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
     private final RecordingWatcher ann = new RecordingWatcher();
 
     /// Records its events, and checks that each arrives before the change is published.

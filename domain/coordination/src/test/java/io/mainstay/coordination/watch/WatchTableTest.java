@@ -2,6 +2,8 @@ package io.mainstay.coordination.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,7 +18,8 @@ class WatchTableTest {
 
     private static final int ALL_KINDS = 15;
 
-    private final WatchTable table = new WatchTable();
+    private final MemoryPool pool = MemoryPool.withLimit(Long.MAX_VALUE);
+    private final WatchTable table = new WatchTable(pool);
     private final Map<Key, Integer> model = new LinkedHashMap<>();
 
     private record Numbered(int number) implements ZnodeWatcher {
@@ -33,7 +36,10 @@ class WatchTableTest {
     void isAMapOfPathsAndWatchers(long seed) {
         Random random = new Random(seed);
         for (int step = 0; step < 3_000; step++) {
-            Key key = new Key("/" + random.nextInt(4), new Numbered(random.nextInt(4)));
+            Key key =
+                    new Key(
+                            "/" + "n".repeat(5_000) + random.nextInt(4),
+                            new Numbered(random.nextInt(4)));
             change(key, random);
             model.values().removeIf(kinds -> kinds == 0);
             assertThat(table.kinds(key.path(), key.watcher()))
@@ -82,6 +88,9 @@ class WatchTableTest {
         table.forEach((path, watcher) -> all.add(new Key(path, watcher)));
         assertThat(all).hasSize(table.count()).containsExactlyInAnyOrderElementsOf(model.keySet());
         assertThat(all.stream().map(Key::path).distinct()).hasSize(table.pathCount());
+        long strings = all.size() + table.pathCount();
+        assertThat(pool.usedBytes())
+                .isBetween(Math.max(0, strings * 5_000 - 4_096), strings * 5_200);
         assertThat(all.stream().map(Key::watcher).distinct()).hasSize(table.watcherCount());
         assertThat(table.hasRecursive())
                 .isEqualTo(

@@ -40,6 +40,7 @@ final class ZnodeReadHandler {
     private final ZooKeeperReplyEncoder replies;
     private final Supplier<List<AclIdentity>> identities;
     private final SubtreeTraffic.Recorder traffic;
+    private boolean hasRejectedWatch;
 
     /// @param watches supplies those of the client's namespace
     /// @param watcher the owner of the watches that reads set
@@ -74,7 +75,10 @@ final class ZnodeReadHandler {
             case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN_2 -> {
                 String path = in.readString();
                 boolean watch = in.readBool();
-                yield () -> respond(xid, type, path, read(type, path, watch));
+                yield () ->
+                        watch && !watches.get().hasRoom(path, watcher)
+                                ? rejectWatch(xid, path)
+                                : respond(xid, type, path, read(type, path, watch));
             }
             case OpCode.GET_ACL, OpCode.GET_ALL_CHILDREN_NUMBER -> {
                 String path = in.readString();
@@ -86,6 +90,19 @@ final class ZnodeReadHandler {
             }
             default -> null;
         };
+    }
+
+    /// Returns the error for a watch that has no memory. Logs only a connection's first.
+    ByteBuf rejectWatch(int xid, String path) {
+        if (!hasRejectedWatch) {
+            hasRejectedWatch = true;
+            LOG.warn(
+                    "Rejected a watch from {} on {}: the memory pool znode-watches is full",
+                    watcher,
+                    path);
+        }
+        return replies.headerOnly(
+                xid, watches.get().tree().zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS);
     }
 
     private ZnodeTree read(int type, String path, boolean watch) {

@@ -342,6 +342,13 @@ final class ZooKeeperRequestHandler {
     }
 
     private ByteBuf setWatches(int xid, ResumedWatches resumed) {
+        if (!watches().hasRoom(resumed, connection)) {
+            LOG.warn(
+                    "Disconnecting {}: cannot restore its watches, the memory pool znode-watches is full",
+                    connection);
+            connection.onSessionLost();
+            return replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS);
+        }
         if (binding.canRead()) {
             List<AclIdentity> identities = connection.authentication().identities();
             long zxid =
@@ -369,11 +376,13 @@ final class ZooKeeperRequestHandler {
         respondIfAuthorized(
                 xid,
                 () ->
-                        replies.success(
-                                xid,
-                                watches().add(path, kind, connection).zxid(),
-                                // Clients expect an error record with the code OK here.
-                                out -> out.writeInt(ZooKeeperErrorCode.OK)));
+                        !watches().hasRoom(path, connection)
+                                ? reads.rejectWatch(xid, path)
+                                : replies.success(
+                                        xid,
+                                        watches().add(path, kind, connection).zxid(),
+                                        // Clients expect an error record with the code OK here.
+                                        out -> out.writeInt(ZooKeeperErrorCode.OK)));
     }
 
     private void removeWatch(int xid, boolean remove, String path, int type) {

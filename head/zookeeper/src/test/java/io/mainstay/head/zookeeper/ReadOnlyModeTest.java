@@ -2,6 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.watch.WatchManager;
@@ -28,7 +29,7 @@ class ReadOnlyModeTest {
     /// The size of the length, xid and zxid fields of a response.
     private static final int ERROR_POSITION = 2 * Integer.BYTES + Long.BYTES;
 
-    private final WatchManager watches = new WatchManager();
+    private final WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
     private boolean serving;
 
     private final Coordination coordination =

@@ -1,6 +1,7 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.Coordination;
@@ -31,7 +32,7 @@ final class SimulatedZooKeeperServer {
     private static final long READ_ONLY_CHECK_INTERVAL = 100 * MS;
 
     final SimHost host;
-    final WatchManager watches = new WatchManager();
+    final WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
     final CoordinationMachine machine = new CoordinationMachine(watches);
     private @Nullable ZooKeeperHead head;
 

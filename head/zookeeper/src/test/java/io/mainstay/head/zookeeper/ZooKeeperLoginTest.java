@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.watch.WatchManager;
@@ -55,7 +56,7 @@ class ZooKeeperLoginTest {
     }
 
     private static ZooKeeperHead head() {
-        WatchManager watches = new WatchManager();
+        WatchManager watches = new WatchManager(MemoryPool.withLimit(Long.MAX_VALUE));
         Coordination coordination =
                 (Coordination)
                         Proxy.newProxyInstance(
