@@ -207,6 +207,8 @@ class ImpairedNodeTest {
             assertThat(one.process().log()).contains("into memory only");
             disk.free();
             cluster.awaitHealth();
+            // Catching up fills the disk again, which the health may not show yet.
+            Conditions.await("space after the catch-up", TIMEOUT, disk::hasSpace);
             Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
             assertThat(one.process().log())
                     .contains("stores entries on this node again")

@@ -101,6 +101,11 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
+    /// Whether the free space is above the watermark of [#SETTINGS].
+    public boolean hasSpace() {
+        return ballast().getParent().toFile().getUsableSpace() >= 256L * MIB;
+    }
+
     public void free() throws IOException {
         Files.deleteIfExists(ballast());
     }

@@ -488,8 +488,11 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 return;
             }
             deleteLogBefore(snapshots.latestFor(group.snapshotOffset));
-        } else if (group.log.isEmpty() || retainedFrom == 0) {
-            // After a start, nothing can be released until these records are rewritten.
+        } else if (group.log.isEmpty()
+                || retainedFrom == 0
+                || group.log.oldestPosition(before) - retainedFrom > group.snapshotLogBytes) {
+            // After a start, or after a leader's snapshot has replaced the log, nothing can be
+            // released until these records are rewritten.
             group.log.writeStartRecord();
             store.rewrite();
             scheduleRelease(before);
