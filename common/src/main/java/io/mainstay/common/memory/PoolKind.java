@@ -7,7 +7,7 @@ public enum PoolKind {
             "connections",
             Branch.BUFFERS,
             2,
-            "Client connections: 4 KiB each, 10 with HTTP or gRPC, and 10 more with TLS"),
+            "Client connections: 4 KiB each, 10 with HTTP or gRPC, and 10 more with TLS; the resources of Seata clients"),
     PENDING_COMMANDS(
             "pending-commands",
             Branch.BUFFERS,
@@ -71,6 +71,11 @@ public enum PoolKind {
             "Kafka requests above 1 MiB"),
     KAFKA_REQUESTS(
             "kafka-requests", Branch.BUFFERS, 4, "Other Kafka requests that wait for a response"),
+    KAFKA_SESSIONS(
+            "kafka-sessions",
+            Branch.BUFFERS,
+            4,
+            "Fetch sessions, 640 bytes per partition. Consumers without one send full requests"),
     KAFKA_FETCHES("kafka-fetches", Branch.BUFFERS, 8, "Records that consumers have not read"),
     ROCKETMQ_REQUESTS(
             "rocketmq-requests",
@@ -90,6 +95,11 @@ public enum PoolKind {
             "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
     REDIS_SUBSCRIPTIONS("redis-subscriptions", Branch.BUFFERS, 16, "Channels and patterns"),
     REDIS_MESSAGES("redis-messages", Branch.BUFFERS, 8, "Messages on their way to subscribers"),
+    REGISTRY_SUBSCRIPTIONS(
+            "registry-subscriptions",
+            Branch.BUFFERS,
+            3,
+            "Subscriptions of Nacos and streaming clients, about 600 bytes each and 2 KiB per service"),
     DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
     EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
     HTTP_STREAMS("http-streams", Branch.BUFFERS, 8, "Other HTTP responses that are sent in chunks"),
@@ -112,6 +122,7 @@ public enum PoolKind {
     QUEUE_CACHE("queue-cache", Branch.CACHES, 16, "Index blocks and read-ahead of queues"),
     STREAM_CACHE("stream-cache", Branch.CACHES, 8, "Read-ahead of topics consumed as streams"),
     GATEWAY_CACHE("gateway-cache", Branch.CACHES, 4, "Responses of `LocalResponseCache`"),
+    NACOS_LISTS("nacos-lists", Branch.CACHES, 8, "Instance lists in the format of Nacos"),
     EUREKA_INSTANCES("eureka-instances", Branch.CACHES, 4, "Instances in Eureka's formats"),
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.it.nacos.NacosWireClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -19,6 +20,13 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -34,10 +42,12 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -331,6 +341,92 @@ class ManyClientsMemoryTest {
         assertThat(modest.exists("/lock", _ -> fired.countDown())).isNull();
         modest.create("/lock", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         assertThat(fired.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void subscriptionsAreCountedAndThenRejected() throws Exception {
+        assertThat(subscribe(connectNacos(), "shared-", 2_000)).isEqualTo(2_000);
+        long idleBytes = FullStores.liveBytes(node) - countedBytes();
+        for (int i = 0; i < 5; i++) {
+            assertThat(subscribe(connectNacos(), "shared-", 2_000)).isEqualTo(2_000);
+        }
+        assertThat(subscribe(connectNacos(), "own-", 2_000)).isEqualTo(2_000);
+        assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(countedBytes() * 11 / 10);
+
+        String longName = "n".repeat(200);
+        int connections = 0;
+        while (subscribe(connectNacos(), longName + connections + "-", 5_000) == 5_000) {
+            assertThat(++connections).isLessThan(20);
+        }
+        assertThat(subscribe(connectNacos(), "few-", 10)).isEqualTo(10);
+    }
+
+    private long countedBytes() throws Exception {
+        return FullStores.bytes(node, "buffers.usedBytes");
+    }
+
+    private NacosWireClient connectNacos() throws InterruptedException {
+        NacosWireClient client = new NacosWireClient(node.nacosAddress(), "").setUp();
+        clients.add(client);
+        return client;
+    }
+
+    /// Returns the number of subscriptions before the first rejection.
+    private static int subscribe(NacosWireClient client, String prefix, int services)
+            throws Exception {
+        String request =
+                "{'namespace':'public','serviceName':'%s','groupName':'DEFAULT_GROUP','subscribe':true}";
+        for (int i = 0; i < services; i++) {
+            var response = client.call("SubscribeServiceRequest", request.formatted(prefix + i));
+            if (response.path("errorCode").asInt() != 0) {
+                assertThat(response.toString()).contains("registry-subscriptions");
+                return i;
+            }
+        }
+        return services;
+    }
+
+    @Test
+    void kafkaConsumersContinueWithoutASessionWhenThereIsNoMemory() throws Exception {
+        FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic().setTopic("absent");
+        for (int i = 0; i < 2_000; i++) {
+            topic.partitions().add(new FetchRequestData.FetchPartition().setPartition(i));
+        }
+        FetchRequestData request =
+                new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
+        assertThat(fetch(request).sessionId()).isPositive();
+        long idleBytes = FullStores.liveBytes(node) - countedBytes();
+
+        FetchResponseData response = fetch(request);
+        for (int sessions = 0; response.sessionId() != 0; sessions++) {
+            assertThat(sessions).isLessThan(100);
+            response = fetch(request);
+        }
+
+        assertThat(response.errorCode()).isZero();
+        assertThat(response.responses().getFirst().partitions()).hasSize(2_000);
+        assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(countedBytes() * 11 / 10);
+    }
+
+    /// Sends the request on a new connection, which stays open.
+    private FetchResponseData fetch(FetchRequestData data) throws IOException {
+        Socket socket = new Socket(node.address(), node.kafkaPort());
+        clients.add(socket);
+        socket.setSoTimeout(StoreClient.TIMEOUT_MS);
+        RequestHeader header = new RequestHeader(ApiKeys.FETCH, (short) 12, "test", 1);
+        byte[] request =
+                Utils.toArray(
+                        new FetchRequest(data, header.apiVersion()).serializeWithHeader(header));
+        socket.getOutputStream()
+                .write(
+                        ByteBuffer.allocate(4 + request.length)
+                                .putInt(request.length)
+                                .put(request)
+                                .array());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return (FetchResponseData)
+                AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header)
+                        .data();
     }
 
     private ZooKeeper connectZooKeeper() throws IOException {

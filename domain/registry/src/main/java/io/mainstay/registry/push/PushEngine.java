@@ -1,5 +1,6 @@
 package io.mainstay.registry.push;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
@@ -35,7 +36,11 @@ public final class PushEngine implements AppliedChanges.Sink {
 
     private static final long IDLE_WAIT_NANOS = 1_000_000_000L;
 
+    /// The subscriptions that each client may have in a full pool.
+    private static final int ALLOWANCE = 16;
+
     private final Clock clock;
+    private final MemoryPool memory;
     private final Function<ServiceName, ServiceInstancesView> currentView;
     private final Runnable wake;
     private final PushRateLimiter rateLimiter;
@@ -61,11 +66,20 @@ public final class PushEngine implements AppliedChanges.Sink {
             Clock clock,
             Function<ServiceName, ServiceInstancesView> currentView,
             long bytesPerSecond,
-            Runnable wake) {
+            Runnable wake,
+            MemoryPool memory) {
         this.clock = clock;
+        this.memory = memory;
         this.currentView = currentView;
         this.wake = wake;
         this.rateLimiter = new PushRateLimiter(bytesPerSecond, clock.nanoTime());
+    }
+
+    /// Whether there is memory for a further subscription or selector. [#subscribe] does not check.
+    ///
+    /// @param held the number of the client's subscriptions
+    public boolean hasRoom(int held) {
+        return memory.wouldAdmit(1) || (held < ALLOWANCE && !memory.isOverdrawn());
     }
 
     /// Subscribes to a service. The first push follows shortly and confirms the subscriber's
@@ -94,7 +108,8 @@ public final class PushEngine implements AppliedChanges.Sink {
                                             absent,
                                             currentView.apply(absent),
                                             clock,
-                                            this::enqueue);
+                                            this::enqueue,
+                                            memory);
                     SelectionFeed feed = channel.feed(selector);
                     if (feed != null) {
                         PushSubscription subscription =
@@ -105,7 +120,7 @@ public final class PushEngine implements AppliedChanges.Sink {
                                         clientName,
                                         Math.max(0, revision),
                                         clock.nanoTime());
-                        feed.subscriptions().add(subscription);
+                        channel.add(feed, subscription);
                         created.set(subscription);
                     }
                     return channel;
@@ -127,7 +142,7 @@ public final class PushEngine implements AppliedChanges.Sink {
                     SelectionFeed old = subscription.feed();
                     SelectionFeed feed = subscription.isClosed() ? null : channel.feed(selector);
                     if (feed != null) {
-                        feed.subscriptions().add(subscription);
+                        channel.add(feed, subscription);
                         subscription.switchFeed(feed, clock.nanoTime());
                         if (feed != old) {
                             channel.remove(old, subscription);

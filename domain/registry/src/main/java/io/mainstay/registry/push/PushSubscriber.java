@@ -11,4 +11,9 @@ public interface PushSubscriber {
 
     /// Sends a delta, and returns its size on the wire in bytes.
     int push(ServiceDelta delta);
+
+    /// Returns the heap of client-supplied data that it keeps beside the service's name. Constant.
+    default long heapBytes() {
+        return 0;
+    }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.registry.push;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.registry.api.ServiceName;
 
 import org.slf4j.Logger;
@@ -11,6 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// finds another one pushing makes it run once more.
 public final class PushSubscription implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PushSubscription.class);
+
+    private static final int OVERHEAD_BYTES = 336;
 
     /// The minimum that the next push must contain.
     private enum Required {
@@ -176,6 +179,15 @@ public final class PushSubscription implements AutoCloseable {
     /// Returns how long the subscriber has been behind, in nanoseconds; 0 if it is up to date.
     public long lagNanos() {
         return isBehind() ? Math.max(0, engine.nanoTime() - behindSinceNanos) : 0;
+    }
+
+    /// Returns the heap of this subscription, including its listener's part. Constant.
+    long heapBytes() {
+        return OVERHEAD_BYTES
+                + HeapSize.of(clientName)
+                + HeapSize.of(namespace())
+                + 2 * HeapSize.of(service())
+                + subscriber.heapBytes();
     }
 
     SelectionFeed feed() {

@@ -1,5 +1,7 @@
 package io.mainstay.registry.push;
 
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
@@ -17,7 +19,13 @@ import java.util.function.Consumer;
 /// Any thread may read.
 final class ServiceChannel {
 
+    /// A feed without instances, with its cached update and its share of the channel.
+    private static final int FEED_BYTES = 1_536;
+
+    private static final int LABEL_BYTES = 40;
+
     private final ServiceName name;
+    private final MemoryPool memory;
     private final Clock clock;
     private final Consumer<ServiceChannel> queue;
     private final ConcurrentHashMap<InstanceSelector, SelectionFeed> feeds =
@@ -39,8 +47,10 @@ final class ServiceChannel {
             ServiceName name,
             ServiceInstancesView initialView,
             Clock clock,
-            Consumer<ServiceChannel> queue) {
+            Consumer<ServiceChannel> queue,
+            MemoryPool memory) {
         this.name = name;
+        this.memory = memory;
         this.latest = initialView;
         this.clock = clock;
         this.queue = queue;
@@ -108,15 +118,37 @@ final class ServiceChannel {
         if (feed == null && feeds.size() < PushEngine.MAX_SELECTORS) {
             feed = new SelectionFeed(this, selector);
             feeds.put(selector, feed);
+            memory.add(feedBytes(selector));
         }
         return feed;
     }
 
+    private long feedBytes(InstanceSelector selector) {
+        return FEED_BYTES
+                + 2 * HeapSize.of(name.service())
+                + selector.zones().stream().mapToLong(HeapSize::of).sum()
+                + selector.labels().entrySet().stream()
+                        .mapToLong(
+                                label ->
+                                        LABEL_BYTES
+                                                + HeapSize.of(label.getKey())
+                                                + HeapSize.of(label.getValue()))
+                        .sum();
+    }
+
+    void add(SelectionFeed feed, PushSubscription subscription) {
+        if (feed.subscriptions().add(subscription)) {
+            memory.add(subscription.heapBytes());
+        }
+    }
+
     /// Removes a subscription, and its feed if that has no other subscriptions.
     void remove(SelectionFeed feed, PushSubscription subscription) {
-        feed.subscriptions().remove(subscription);
-        if (feed.subscriptions().isEmpty()) {
-            feeds.remove(feed.selector(), feed);
+        if (feed.subscriptions().remove(subscription)) {
+            memory.release(subscription.heapBytes());
+        }
+        if (feed.subscriptions().isEmpty() && feeds.remove(feed.selector(), feed)) {
+            memory.release(feedBytes(feed.selector()));
         }
     }
 }

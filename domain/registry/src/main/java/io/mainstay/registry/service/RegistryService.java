@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.GroupInfo;
@@ -134,7 +135,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                         platform.clock(),
                         this::committedView,
                         config.pushBytesPerSecond(),
-                        pushThread::wake);
+                        pushThread::wake,
+                        platform.memory().pool(PoolKind.REGISTRY_SUBSCRIPTIONS));
         this.provisional =
                 new ProvisionalRegistrar(
                         platform.clock(),

@@ -2,6 +2,7 @@ package io.mainstay.registry.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
@@ -36,6 +37,7 @@ class PushEngineTest {
     private long bytesPerSecond;
     private long offset;
     private int woken;
+    private final MemoryPool memory = MemoryPool.withLimit(1 << 20);
     private PushEngine engine = engine();
     private final RegistryMachine machine =
             new RegistryMachine(
@@ -56,7 +58,26 @@ class PushEngineTest {
                                     name.namespace(), name.service(), offset, List.of(), Map.of());
                 },
                 bytesPerSecond,
-                () -> woken++);
+                () -> woken++,
+                memory);
+    }
+
+    @Test
+    void subscriptionsAreChargedUntilTheyAreClosed() {
+        List<PushSubscription> all = new ArrayList<>();
+        while (engine.hasRoom(all.size())) {
+            all.add(subscribe("S" + all.size() % 50, InstanceSelector.ALL, new Client()));
+        }
+        assertThat(all).hasSizeBetween(1_000, 2_000);
+        assertThat(engine.hasRoom(0)).isTrue();
+
+        for (PushSubscription each : all) {
+            assertThat(each.select(zones("a"))).isTrue();
+            assertThat(each.select(zones("a"))).isTrue();
+            each.close();
+            each.close();
+        }
+        assertThat(memory.usedBytes()).isZero();
     }
 
     /// Applies pushes to a local cache, as a real client does.

@@ -253,6 +253,12 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             throw new FrameRejectedException(Status.INVALID_ARGUMENT, error);
         }
         PushSubscription existing = subscriptions.get(service);
+        if ((existing == null || !existing.selector().equals(selector))
+                && !context.push().hasRoom(subscriptions.size())) {
+            throw new FrameRejectedException(
+                    Status.RESOURCE_EXHAUSTED,
+                    "Subscription rejected: the memory pool registry-subscriptions is full.");
+        }
         if (existing != null) {
             if (!existing.select(selector)) {
                 throw tooManySelectors(service);

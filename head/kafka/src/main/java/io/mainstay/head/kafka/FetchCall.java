@@ -1,5 +1,7 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.TopicStore;
@@ -13,6 +15,7 @@ record FetchCall(
         TopicStore logs,
         TopicResolver topics,
         ResponseMemory responseMemory,
+        MemoryPool sessionMemory,
         AclStore acls,
         Clock clock) {
 
@@ -23,11 +26,17 @@ record FetchCall(
         // ACLs are checked only for the partitions that a request names, so ACLs rule out sessions.
         boolean sessionsAllowed = acls.current().isEmpty();
         if (request.sessionEpoch() <= FetchSession.INITIAL_EPOCH) {
+            caller.fetchSession(null);
+            MemoryAccount memory = new MemoryAccount(sessionMemory);
             boolean opensSession =
-                    request.sessionEpoch() == FetchSession.INITIAL_EPOCH && sessionsAllowed;
+                    request.sessionEpoch() == FetchSession.INITIAL_EPOCH
+                            && sessionsAllowed
+                            && memory.tryAdd(FetchSession.heapBytes(request));
             session =
                     new FetchSession(
-                            opensSession ? caller.nextFetchSessionId() : 0, clock.nanoTime());
+                            opensSession ? caller.nextFetchSessionId() : 0,
+                            clock.nanoTime(),
+                            memory);
             caller.fetchSession(opensSession ? session : null);
         } else if (session == null || session.id() != request.sessionId() || !sessionsAllowed) {
             rejectSession(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -37,6 +46,12 @@ record FetchCall(
             return;
         }
         session.update(request);
+        if (!session.tryCharge()) {
+            // As after an eviction in Kafka, the client continues with a full request.
+            caller.fetchSession(null);
+            rejectSession(call, Errors.FETCH_SESSION_ID_NOT_FOUND);
+            return;
+        }
         new FetchOperation(this, call, request, session).start();
     }
 

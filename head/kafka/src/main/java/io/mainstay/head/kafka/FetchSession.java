@@ -1,5 +1,7 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.memory.HeapSize;
+import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -40,7 +42,12 @@ final class FetchSession implements AutoCloseable {
     /// topic deletion.
     private static final long FULL_SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /// A cached partition with its request, its watch and its entries in the collections.
+    private static final int PARTITION_BYTES = 640;
+
     private final int id;
+    private final MemoryAccount memory;
+    private long heapBytes;
     private final Map<Key, CachedPartition> partitions = new LinkedHashMap<>();
 
     /// Partitions that may have new data, longest waiting first.
@@ -110,9 +117,31 @@ final class FetchSession implements AutoCloseable {
 
     /// @param id the session id, or 0 for a single request
     /// @param nowNanos monotonic time
-    FetchSession(int id, long nowNanos) {
+    /// @param memory has the [#heapBytes] of the first request, unless the id is 0
+    FetchSession(int id, long nowNanos, MemoryAccount memory) {
+        this.memory = memory;
         this.id = id;
         this.lastFullScanNanos = nowNanos;
+    }
+
+    /// Returns the heap of a session with the request's partitions.
+    static long heapBytes(FetchRequestData request) {
+        return request.topics().stream()
+                .mapToLong(topic -> topic.partitions().size() * partitionBytes(topic.topic()))
+                .sum();
+    }
+
+    private static long partitionBytes(String topic) {
+        return PARTITION_BYTES + HeapSize.of(topic);
+    }
+
+    /// Adapts the charge after [#update]. Returns false if added partitions have no memory.
+    boolean tryCharge() {
+        long added = id == 0 ? 0 : heapBytes - memory.heldBytes();
+        if (added < 0) {
+            memory.release(-added);
+        }
+        return added <= 0 || memory.tryAdd(added);
     }
 
     int id() {
@@ -133,7 +162,12 @@ final class FetchSession implements AutoCloseable {
             for (FetchPartition partition : topic.partitions()) {
                 Key key = new Key(topic.topicId(), topic.topic(), partition.partition());
                 CachedPartition cached =
-                        partitions.computeIfAbsent(key, its -> new CachedPartition(its, partition));
+                        partitions.computeIfAbsent(
+                                key,
+                                its -> {
+                                    heapBytes += partitionBytes(its.topic);
+                                    return new CachedPartition(its, partition);
+                                });
                 cached.request = partition;
                 due.add(cached);
                 if (cached.watch == null) {
@@ -157,6 +191,7 @@ final class FetchSession implements AutoCloseable {
     private void remove(Key key) {
         CachedPartition removed = partitions.remove(key);
         if (removed != null) {
+            heapBytes -= partitionBytes(key.topic);
             due.remove(removed);
             unwatched.remove(removed);
             removed.unwatch();
@@ -254,6 +289,7 @@ final class FetchSession implements AutoCloseable {
 
     @Override
     public void close() {
+        memory.close();
         stopWaiting();
         partitions.values().forEach(CachedPartition::unwatch);
         partitions.clear();

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupSettingStore;
@@ -123,7 +124,14 @@ final class KafkaHandlerRegistry {
         handlers.put(ApiKeys.PRODUCE, new ProduceCall(logs, topics)::produce);
         handlers.put(
                 ApiKeys.FETCH,
-                new FetchCall(logs, topics, responseMemory, acls, platform.clock())::fetch);
+                new FetchCall(
+                                logs,
+                                topics,
+                                responseMemory,
+                                platform.memory().pool(PoolKind.KAFKA_SESSIONS),
+                                acls,
+                                platform.clock())
+                        ::fetch);
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsCall(logs)::list);
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, offsets::offsetForLeaderEpoch);
         handlers.put(ApiKeys.DELETE_RECORDS, offsets::deleteRecords);

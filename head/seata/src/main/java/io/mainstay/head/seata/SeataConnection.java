@@ -1,6 +1,7 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.tcp.TcpConnection;
@@ -52,6 +53,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
     private static final int MAX_UNREAD_BYTES = 1 << 20;
 
     private static final int MAX_RESOURCES = 10_000;
+
+    /// The entries of a resource in this connection and in the [SeataResourceRegistry].
+    private static final int RESOURCE_BYTES = 160;
 
     private static final int MAX_LOGGED_CHARS = 300;
 
@@ -317,6 +321,13 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {
                     scope.resources().add(resource, this);
+                    if (!traffic.tryChargeMore(RESOURCE_BYTES + (int) HeapSize.of(resource))) {
+                        exceptionCaught(
+                                current,
+                                new IllegalArgumentException(
+                                        "the node has no memory for more of the client's resources"));
+                        return;
+                    }
                 }
             }
             if (ownResources.size() > MAX_RESOURCES) {

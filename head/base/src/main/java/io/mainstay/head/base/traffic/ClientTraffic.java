@@ -179,6 +179,18 @@ public final class ClientTraffic {
         pool.add(bytes);
     }
 
+    /// Charges what the client has registered, until the connection closes. Called on its event loop.
+    ///
+    /// @return false if the pool of connections has no room
+    public boolean tryChargeMore(int bytes) {
+        MemoryPool pool = chargedPool;
+        if (pool != null && !pool.tryAdd(bytes)) {
+            return false;
+        }
+        chargedBytes += bytes;
+        return true;
+    }
+
     void sample() {
         requests.sample();
         errors.sample();

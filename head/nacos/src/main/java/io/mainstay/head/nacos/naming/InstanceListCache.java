@@ -1,5 +1,7 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceName;
@@ -11,7 +13,6 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Encodes the instances of each query once per revision of its service. Thread-safe.
@@ -23,17 +24,19 @@ final class InstanceListCache {
 
     private static final long TIMESTAMP_STEP_MS = 100;
 
-    /// The cache is cleared above this size. The messages of a list take twice as much again.
-    private static final long MAX_CHARS = 16 << 20;
+    /// A list, and its two messages.
+    private static final int BYTES_PER_CHAR = 3;
 
     private static final int ENTRY_OVERHEAD_CHARS = 1_024;
 
     private final NacosServiceCatalog catalog;
     private final RegistryReadBarrier barrier;
     private final Map<InstanceQuery, Slot> slots = new ConcurrentHashMap<>();
-    private final AtomicLong chars = new AtomicLong();
+    private final MemoryAccount memory;
 
-    InstanceListCache(NacosServiceCatalog catalog, RegistryReadBarrier barrier) {
+    InstanceListCache(NacosServiceCatalog catalog, RegistryReadBarrier barrier, MemoryPool pool) {
+        this.memory = new MemoryAccount(pool);
+        pool.shrinkWith(this::clearIfFull);
         this.catalog = catalog;
         this.barrier = barrier;
     }
@@ -64,11 +67,16 @@ final class InstanceListCache {
     }
 
     private Slot slotOf(InstanceQuery query) {
-        if (chars.get() > MAX_CHARS) {
-            chars.set(0);
+        clearIfFull();
+        return slots.computeIfAbsent(query, Slot::new);
+    }
+
+    /// Keeps a single list of any size, which each of its subscribers would otherwise encode again.
+    private void clearIfFull() {
+        if (memory.pool().isFull() && slots.size() > 1) {
+            memory.releaseAll();
             slots.clear();
         }
-        return slots.computeIfAbsent(query, Slot::new);
     }
 
     private final class Slot {
@@ -96,7 +104,12 @@ final class InstanceListCache {
                                 catalog,
                                 result == null ? timeMs : nextTimestamp(result.timeMs(), timeMs));
                 source = new WeakReference<>(view);
-                chars.addAndGet(result.hosts().length() - before);
+                long addedBytes = (long) BYTES_PER_CHAR * (result.hosts().length() - before);
+                if (addedBytes > 0) {
+                    memory.add(addedBytes);
+                } else {
+                    memory.release(-addedBytes);
+                }
             } else if (timeMs - result.timeMs() >= TIMESTAMP_STEP_MS) {
                 result = result.at(timeMs);
             }

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos.naming;
 
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.HeadContext;
@@ -81,7 +82,9 @@ public final class NacosNaming implements AutoCloseable {
         RegistryService registry = services.get(RegistryService.class);
         RegistryReadBarrier barrier = services.get(RegistryReadBarrier.class);
         NacosServiceCatalog catalog = new NacosServiceCatalog(registry, barrier);
-        InstanceListCache lists = new InstanceListCache(catalog, barrier);
+        InstanceListCache lists =
+                new InstanceListCache(
+                        catalog, barrier, context.platform().memory().pool(PoolKind.NACOS_LISTS));
         UnconnectedInstances unconnected =
                 new UnconnectedInstances(services.get(ServiceRegistry.class), catalog);
         NamingClients clients =

@@ -41,6 +41,11 @@ final class NamingClient implements NacosConnection.Attachment {
 
     /// @param response the list that the client gets in the response
     void subscribe(InstanceQuery query, EncodedInstanceList response) {
+        if (!subscriptions.containsKey(query) && !clients.hasRoom(subscriptions.size())) {
+            throw new NacosException(
+                    NacosException.Kind.LIMIT,
+                    "Subscription rejected: the memory pool registry-subscriptions is full.");
+        }
         unsubscribe(query);
         if (subscriptions.size() >= MAX_SUBSCRIPTIONS) {
             throw new NacosException(

@@ -80,6 +80,11 @@ final class NamingClients {
         clients.remove(client);
     }
 
+    /// See [PushEngine#hasRoom].
+    boolean hasRoom(int subscriptions) {
+        return pushes.hasRoom(subscriptions);
+    }
+
     long nanoTime() {
         return clock.nanoTime();
     }

@@ -1,5 +1,6 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.memory.HeapSize;
 import io.mainstay.head.nacos.transport.NacosConnection;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosMessage;
@@ -43,6 +44,11 @@ final class NamingSubscription implements PushSubscriber {
                     NacosException.Kind.LIMIT,
                     "The subscribers of this service use too many selectors.");
         }
+    }
+
+    @Override
+    public long heapBytes() {
+        return HeapSize.of(query.clusters());
     }
 
     /// The connection merges the pushes of a slow client.
