@@ -89,7 +89,7 @@ public enum PoolKind {
     ZNODE_WATCHES(
             "znode-watches",
             Branch.BUFFERS,
-            3,
+            4,
             "Watches of ZooKeeper clients, about 130 bytes each plus the path"),
     REDIS_COMMANDS(
             "redis-commands", Branch.BUFFERS, 8, "Pending commands, open transactions and watches"),
@@ -98,7 +98,7 @@ public enum PoolKind {
     REGISTRY_SUBSCRIPTIONS(
             "registry-subscriptions",
             Branch.BUFFERS,
-            3,
+            4,
             "Subscriptions of Nacos and streaming clients, about 600 bytes each and 2 KiB per service"),
     DOCUMENT_LISTENERS("document-listeners", Branch.BUFFERS, 8, "Listeners of documents"),
     EUREKA_STREAMS("eureka-streams", Branch.BUFFERS, 8, "Eureka responses that are sent in chunks"),
