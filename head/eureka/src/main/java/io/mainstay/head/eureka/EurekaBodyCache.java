@@ -7,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,12 @@ final class EurekaBodyCache {
     /// The time for which no build is tried after one that did not fit.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Entry(RegistryView view, long nanoTime, EurekaResponseBody body) {
+    /// @param view weak, because it would keep removed instances in the heap until the next fetch
+    private record Entry(
+            WeakReference<RegistryView> view,
+            int instances,
+            long nanoTime,
+            EurekaResponseBody body) {
         long heapBytes() {
             return HeapSize.ofBytes(body.bytes().length());
         }
@@ -73,10 +79,10 @@ final class EurekaBodyCache {
             return null;
         }
         boolean isUsable =
-                entry.view == view
+                entry.view.refersTo(view)
                         || (!isDelta
                                 && nowNanos - entry.nanoTime < FULL_REBUILD_INTERVAL_NANOS
-                                && instanceCount(entry.view) > SMALL_REGISTRY_INSTANCES);
+                                && entry.instances > SMALL_REGISTRY_INSTANCES);
         return isUsable ? entry.body : null;
     }
 
@@ -118,7 +124,7 @@ final class EurekaBodyCache {
 
     /// Caches a body of the view, if there is room.
     void put(RegistryView view, long nowNanos, EurekaResponseBody body) {
-        Entry entry = new Entry(view, nowNanos, body);
+        Entry entry = new Entry(new WeakReference<>(view), instanceCount(view), nowNanos, body);
         release(latest.getAndSet(memory.tryAdd(entry.heapBytes()) ? entry : null));
     }
 

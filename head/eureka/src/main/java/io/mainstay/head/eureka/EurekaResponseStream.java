@@ -3,6 +3,7 @@ package io.mainstay.head.eureka;
 import io.mainstay.common.memory.ReservationQueue;
 import io.mainstay.common.memory.ReservationQueue.Reservation;
 import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.StallPolicy;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -23,14 +24,13 @@ final class EurekaResponseStream {
     /// The encoder's buffers, its compressor and the chunk in flight.
     private static final int STREAM_BYTES = 512 << 10;
 
-    private static final long STALL_MS = 10_000;
-
     private final Context loop = Vertx.currentContext();
     private final HttpServerRequest request;
     private final EurekaResponseCache cache;
     private final ReservationQueue memory;
     private final Reservation reservation;
     private final Supplier<EurekaDocument> document;
+    private int stalls;
 
     private EurekaResponseStream(
             HttpServerRequest request,
@@ -92,7 +92,8 @@ final class EurekaResponseStream {
         } else if (chunk.length() == 0) {
             encodeNext(encoder);
         } else {
-            long timer = loop.owner().setPeriodic(STALL_MS, _ -> onStalled());
+            stalls = 0;
+            long timer = loop.owner().setPeriodic(StallPolicy.STALL_MS, _ -> onStalled());
             response.write(chunk)
                     .andThen(_ -> loop.owner().cancelTimer(timer))
                     .onComplete(_ -> encodeNext(encoder), _ -> finish(encoder));
@@ -101,9 +102,10 @@ final class EurekaResponseStream {
 
     /// Closing fails the pending write, which releases the memory.
     private void onStalled() {
-        if (memory.hasWaiters()) {
+        stalls++;
+        if (StallPolicy.mustDisconnect(stalls, memory.hasWaiters())) {
             LOG.info(
-                    "Closed connection from {}: it has stopped reading a response, and others wait for its memory",
+                    "Closed connection from {}: it has stopped reading a response",
                     request.remoteAddress());
             HttpResponses.abort(request);
         }

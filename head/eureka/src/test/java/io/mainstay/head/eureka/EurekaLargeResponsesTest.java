@@ -9,12 +9,17 @@ import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.registry.api.RegistryView;
 import io.vertx.core.json.JsonObject;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,6 +30,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 
 /// Responses that do not fit the node's caches are sent in chunks.
@@ -98,19 +105,56 @@ class EurekaLargeResponsesTest {
         }
     }
 
+    private static Socket fetchWithoutReading(EurekaHeadFixture head) throws Exception {
+        Socket stalled = new Socket();
+        stalled.setReceiveBufferSize(4 << 10);
+        stalled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), head.port()));
+        stalled.getOutputStream()
+                .write(
+                        "GET /eureka/apps HTTP/1.1\r\nHost: h\r\n\r\n"
+                                .repeat(3)
+                                .getBytes(StandardCharsets.US_ASCII));
+        return stalled;
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void aClientThatStopsReadingLosesItsStreamAlthoughNobodyWaits() throws Exception {
+        MemoryPool streams = small.pool(PoolKind.EUREKA_STREAMS);
+        try (EurekaHeadFixture head = start(small, 50_000);
+                var _ = fetchWithoutReading(head)) {
+            await().atMost(TIMEOUT).until(() -> streams.usedBytes() > 0);
+
+            await().atMost(TIMEOUT.multipliedBy(3)).until(() -> streams.usedBytes() == 0);
+        }
+    }
+
+    @Test
+    void aCachedBodyRetainsNoOutdatedView() {
+        var cache = new EurekaResponseCache(EurekaFormat.JSON, MemoryTree.ofJvm(0));
+        WeakReference<RegistryView> outdated = cachedView(cache.body(false, true));
+
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            System.gc();
+                            return outdated.refersTo(null);
+                        });
+        Reference.reachabilityFence(cache);
+    }
+
+    private static WeakReference<RegistryView> cachedView(EurekaBodyCache bodies) {
+        var view = new RegistryView("default", 1, new TreeMap<>(), new TreeMap<>(), List.of());
+        assertThat(bodies.build(view, 0)).isNotNull().isSameAs(bodies.fresh(view, 0));
+        return new WeakReference<>(view);
+    }
+
     @Test
     void aClientThatStopsReadingLosesItsStreamToOneThatWaits() throws Exception {
         MemoryPool streams = small.pool(PoolKind.EUREKA_STREAMS);
         try (EurekaHeadFixture head = start(small, 50_000)) {
-            try (Socket stalled = new Socket()) {
-                stalled.setReceiveBufferSize(4 << 10);
-                stalled.connect(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), head.port()));
-                stalled.getOutputStream()
-                        .write(
-                                "GET /eureka/apps HTTP/1.1\r\nHost: h\r\n\r\n"
-                                        .repeat(3)
-                                        .getBytes(StandardCharsets.US_ASCII));
+            try (var _ = fetchWithoutReading(head)) {
                 await().atMost(TIMEOUT).until(() -> streams.usedBytes() > 0);
                 assertThat(head.json("/eureka/apps/SMALL0").statusCode()).isEqualTo(200);
                 assertThat(fetch(head, "apps", "application/json", "gzip")).contains("i149");

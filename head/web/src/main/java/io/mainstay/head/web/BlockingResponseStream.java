@@ -21,8 +21,6 @@ public final class BlockingResponseStream extends OutputStream {
 
     private static final int CHUNK_BYTES = 128 << 10;
     private static final int MAX_CHUNKS_IN_FLIGHT = 4;
-    private static final long STALL_SECONDS = 10;
-    private static final int MAX_STALLS = 6;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
@@ -77,9 +75,9 @@ public final class BlockingResponseStream extends OutputStream {
     private void send() throws IOException {
         try {
             for (int stalls = 1;
-                    !aborted && !permits.tryAcquire(STALL_SECONDS, TimeUnit.SECONDS);
+                    !aborted && !permits.tryAcquire(StallPolicy.STALL_MS, TimeUnit.MILLISECONDS);
                     stalls++) {
-                if (stalls == MAX_STALLS || othersWait.getAsBoolean()) {
+                if (StallPolicy.mustDisconnect(stalls, othersWait.getAsBoolean())) {
                     aborted = true;
                     HttpResponses.abort(request);
                 }

@@ -11,7 +11,9 @@ import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,6 +36,9 @@ public final class UpstreamLoadBalancer {
     /// Bounds the address cache, because some routes let clients choose the target.
     private static final int MAX_ADDRESSES = 10_000;
 
+    private static final WeakReference<@Nullable ServiceInstancesView> NO_VIEW =
+            new WeakReference<>(null);
+
     /// Looks up the current view of a service, or `null` if it is not registered.
     public interface RegistryLookup {
 
@@ -43,13 +48,14 @@ public final class UpstreamLoadBalancer {
 
     /// The instances that can receive a service's requests.
     ///
-    /// @param view `null` for a fixed list of servers
+    /// @param view weak, so that an idle route keeps no removed instances in the heap. Empty for a
+    ///     fixed list of servers
     /// @param cumulativeWeights the running sum of the instances' weights
     /// @param upSinceMs the Unix time since which each instance is up
     /// @param sameZone the instances in the gateway's zone, or `null` if that is none or all of
     ///     them
     private record Candidates(
-            @Nullable ServiceInstancesView view,
+            WeakReference<@Nullable ServiceInstancesView> view,
             List<BackendInstance> backends,
             long[] cumulativeWeights,
             boolean equalWeights,
@@ -68,6 +74,9 @@ public final class UpstreamLoadBalancer {
     private final Map<String, BackendInstance> backends = new ConcurrentHashMap<>();
     private final Map<TargetUrl, BackendInstance> addresses = new ConcurrentHashMap<>();
     private final AtomicInteger counter = new AtomicInteger();
+
+    /// The number of cached services and backends at which the unused ones are evicted.
+    private volatile int evictionThreshold = MAX_ADDRESSES;
 
     /// @param zone the gateway's zone, or empty if not configured
     public UpstreamLoadBalancer(RegistryLookup registry, String zone, Clock clock) {
@@ -175,21 +184,25 @@ public final class UpstreamLoadBalancer {
             return fromServerList(balance.servers());
         }
         String namespace = balance.namespace();
-        ServiceInstancesView view = registry.of(namespace, service.toUpperCase(Locale.ROOT));
+        String upperCase = service.toUpperCase(Locale.ROOT);
+        ServiceInstancesView view = registry.of(namespace, upperCase);
         // Service names contain no slash.
         String name =
                 namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
-                        ? service
-                        : namespace + "/" + service;
+                        ? upperCase
+                        : namespace + "/" + upperCase;
         name = balance.requiredLabels().isEmpty() ? name : name + "?" + balance.requiredLabels();
         if (view == null) {
             services.remove(name);
             return null;
         }
         Candidates cached = services.get(name);
-        if (cached == null || !sameView(cached.view, view)) {
+        if (cached == null || !cached.view.refersTo(view)) {
             cached = buildCandidates(view, balance.requiredLabels());
             services.put(name, cached);
+            if (services.size() + backends.size() > evictionThreshold) {
+                evictUnused();
+            }
         }
         return cached.backends.isEmpty() ? null : cached;
     }
@@ -202,13 +215,17 @@ public final class UpstreamLoadBalancer {
             all.add(cached != null ? cached : backendForUrl(servers.get(index)));
             sums[index] = index + 1;
         }
-        return new Candidates(null, all, sums, true, new long[sums.length], null);
+        return new Candidates(NO_VIEW, all, sums, true, new long[sums.length], null);
     }
 
-    @SuppressWarnings("ReferenceEquality") // each change creates a new view
-    private static boolean sameView(
-            @Nullable ServiceInstancesView backend, ServiceInstancesView other) {
-        return backend == other;
+    /// Evicts outdated services, and the backends of instances that have left. A backend that another
+    /// thread has just created may be evicted too, and then loses only its statistics.
+    private synchronized void evictUnused() {
+        services.values().removeIf(candidates -> candidates.view.refersTo(null));
+        Set<BackendInstance> used = new HashSet<>(addresses.values());
+        services.values().forEach(candidates -> used.addAll(candidates.backends));
+        backends.values().retainAll(used);
+        evictionThreshold = Math.max(MAX_ADDRESSES, 2 * (services.size() + backends.size()));
     }
 
     private Candidates buildCandidates(
@@ -261,7 +278,8 @@ public final class UpstreamLoadBalancer {
             sums[index] = sum;
             sinceMs[index] = instance.upSinceMs();
         }
-        return new Candidates(view, List.copyOf(up), sums, equal, sinceMs, sameZone);
+        return new Candidates(
+                new WeakReference<>(view), List.copyOf(up), sums, equal, sinceMs, sameZone);
     }
 
     private @Nullable BackendInstance leastRequests(

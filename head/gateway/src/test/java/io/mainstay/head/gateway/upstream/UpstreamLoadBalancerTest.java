@@ -1,6 +1,7 @@
 package io.mainstay.head.gateway.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.PlanSettings;
@@ -16,11 +17,13 @@ import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Checks how a thousand requests are distributed over instances, in virtual time.
 class UpstreamLoadBalancerTest {
@@ -93,6 +96,35 @@ class UpstreamLoadBalancerTest {
             counts.merge(chosen.port(), 1, Integer::sum);
         }
         return counts;
+    }
+
+    @Test
+    void anIdleRouteRetainsNoRemovedInstance() throws Exception {
+        register(instance(1, "near", 0));
+        assertThat(distribute()).containsOnlyKeys(1);
+        var removed = new WeakReference<>(services.remove("ORDERS"));
+
+        await().until(
+                        () -> {
+                            System.gc();
+                            return removed.refersTo(null);
+                        });
+    }
+
+    @Test
+    void backendsOfInstancesThatLeftAreEvicted() throws Exception {
+        BackendInstance stays = balancer.backend("127.0.0.1", 1, false, false);
+        BackendInstance leaves = balancer.backend("127.0.0.1", 2, false, false);
+        for (int first = 2; first < 12_000; first += 1_000) {
+            register(
+                    IntStream.concat(IntStream.of(1), IntStream.range(first, first + 1_000))
+                            .mapToObj(port -> instance(port, "near", 0))
+                            .toArray(RegisteredInstance[]::new));
+            distribute();
+        }
+
+        assertThat(balancer.backend("127.0.0.1", 1, false, false)).isSameAs(stays);
+        assertThat(balancer.backend("127.0.0.1", 2, false, false)).isNotSameAs(leaves);
     }
 
     private void register(RegisteredInstance... instances) {
