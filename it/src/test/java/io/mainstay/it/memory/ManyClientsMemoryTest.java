@@ -42,7 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -52,6 +54,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +66,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Each client asks for little, or sends little, but together they ask for more than the heap.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -359,6 +364,73 @@ class ManyClientsMemoryTest {
             assertThat(++connections).isLessThan(20);
         }
         assertThat(subscribe(connectNacos(), "few-", 10)).isEqualTo(10);
+    }
+
+    /// Each set of clusters is a query of its own, with its own cached list.
+    @Test
+    void theCacheOfNacosListsStaysWithinItsPool() throws Exception {
+        NacosWireClient client = connectNacos();
+        String register =
+                "{'namespace':'public','serviceName':'wide','groupName':'DEFAULT_GROUP','type':'registerInstance','instance':{'ip':'127.0.0.1','port':1,'clusterName':'DEFAULT','metadata':{'note':'%s'}}}";
+        assertThat(
+                        client.call("InstanceRequest", register.formatted("x".repeat(7_000)))
+                                .path("errorCode")
+                                .asInt())
+                .isZero();
+        long idleBytes = FullStores.liveBytes(node);
+
+        String query =
+                "{'namespace':'public','serviceName':'wide','groupName':'DEFAULT_GROUP','cluster':'DEFAULT,c%d'}";
+        for (int i = 0; i < 10_000; i++) {
+            assertThat(client.call("ServiceQueryRequest", query.formatted(i)).toString())
+                    .contains("x".repeat(7_000));
+        }
+
+        assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(40 << 20);
+    }
+
+    @Test
+    void seataResourcesAreCountedAndThenRejected() throws Exception {
+        assertThat(registerResources(0)).isTrue();
+        long idleBytes = FullStores.liveBytes(node) - countedBytes();
+
+        for (int client = 1; registerResources(client); client++) {
+            assertThat(client).isLessThan(100);
+        }
+
+        assertThat(node.process().log()).contains("no memory for more of the client's resources");
+        assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(countedBytes() * 11 / 10);
+    }
+
+    /// Registers 10,000 resources on a new connection, and returns whether the node responds.
+    private boolean registerResources(int client) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream fields = new DataOutputStream(body);
+        // A RegisterRMRequest: the version, application, transaction group and extra data.
+        fields.writeShort(103);
+        for (String field : List.of("2.0.0", "shop", "default_tx_group", "")) {
+            fields.writeUTF(field);
+        }
+        String resources =
+                IntStream.range(0, 10_000)
+                        .mapToObj(
+                                i ->
+                                        "jdbc:mysql://db-%d.example/%s%d"
+                                                .formatted(client, "s".repeat(200), i))
+                        .collect(Collectors.joining(","));
+        fields.writeInt(resources.length());
+        fields.writeBytes(resources);
+
+        Socket socket = connect("seata");
+        socket.getOutputStream()
+                .write(
+                        ByteBuffer.allocate(16 + body.size())
+                                .put(HexFormat.of().parseHex("dada01"))
+                                .putInt(16 + body.size())
+                                .put(HexFormat.of().parseHex("001000010000000001"))
+                                .put(body.toByteArray())
+                                .array());
+        return socket.getInputStream().read() >= 0;
     }
 
     private long countedBytes() throws Exception {

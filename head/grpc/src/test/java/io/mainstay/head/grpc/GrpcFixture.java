@@ -36,12 +36,14 @@ final class GrpcFixture implements AutoCloseable {
     final AccessService access;
     final RegistryService registry;
     final RegistrySessionManager sessions;
+    final MemoryTree memory;
     private final SegmentedJournal journal;
     private final RaftGroups groups;
     private final GrpcHead head;
 
     GrpcFixture(Path directory) throws Exception {
         Platform platform = RealPlatform.at(directory);
+        memory = platform.memory();
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         registry =

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.memory.MemoryAccount;
+import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.v1.ClientFrame;
@@ -95,6 +98,25 @@ class RegistryStreamTest {
                                 assertThat(one.getWeight()).isEqualTo(100);
                                 assertThat(one.getMetadataMap()).containsEntry("version", "1");
                             });
+        }
+    }
+
+    @Test
+    void aFullPoolAllowsSixteenSubscriptionsAndThenEndsTheStream() throws Exception {
+        MemoryPool pool = node.memory.pool(PoolKind.REGISTRY_SUBSCRIPTIONS);
+        try (MemoryAccount others = new MemoryAccount(pool);
+                GrpcRegistryTestClient watcher = client()) {
+            others.add(pool.limitBytes());
+            watcher.hello("watcher");
+            for (int i = 0; i < 16; i++) {
+                watcher.subscribe("service-" + i, 0);
+                assertThat(watcher.update().getFull()).isTrue();
+            }
+
+            watcher.subscribe("one-more", 0);
+
+            assertThat(watcher.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            assertThat(watcher.status().getDescription()).contains("registry-subscriptions");
         }
     }
 
