@@ -5,6 +5,7 @@ import io.mainstay.testkit.NodeProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -52,12 +53,14 @@ class ConsoleTest {
     class Registry extends ConsoleRegistryCases {}
 
     @Nested
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     class Routes extends ConsoleRoutesCases {}
 
     @Nested
     class Transactions extends ConsoleTransactionsCases {}
 
     @Nested
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     class Topics extends ConsoleTopicsCases {}
 
     @Nested

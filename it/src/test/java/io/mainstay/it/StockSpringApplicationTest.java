@@ -8,6 +8,7 @@ import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.Set;
 
 /// Runs complete stock Spring Boot applications of the current Spring Cloud release line beside one
 /// of an older line.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class StockSpringApplicationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
