@@ -124,7 +124,7 @@ final class StreamHeartbeatLoad implements AutoCloseable {
                                         .filter(key -> !key.getInstanceId().equals(retriedId))
                                         .count();
             }
-            case UPDATE, FRAME_NOT_SET -> {}
+            case UPDATE, SUBSCRIPTION_REJECTED, FRAME_NOT_SET -> {}
         }
     }
 

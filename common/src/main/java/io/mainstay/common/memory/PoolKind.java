@@ -123,6 +123,11 @@ public enum PoolKind {
     STREAM_CACHE("stream-cache", Branch.CACHES, 8, "Read-ahead of topics consumed as streams"),
     GATEWAY_CACHE("gateway-cache", Branch.CACHES, 4, "Responses of `LocalResponseCache`"),
     NACOS_LISTS("nacos-lists", Branch.CACHES, 8, "Instance lists in the format of Nacos"),
+    NACOS_DOCUMENTS(
+            "nacos-documents",
+            Branch.CACHES,
+            32,
+            "Documents and notifications in the format of Nacos"),
     EUREKA_INSTANCES("eureka-instances", Branch.CACHES, 4, "Instances in Eureka's formats"),
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 

@@ -99,7 +99,7 @@ public final class MemoryMonitor {
         checks.addNodeCheck(
                 "buffers-full",
                 "Clients wait or are rejected, because these pools of memory are full",
-                "Find the clients that send too much or read too slowly, or give the node more memory.",
+                "Find the clients that send or subscribe to too much, or read too slowly, or give the node more memory.",
                 this::fullPools);
     }
 

@@ -251,7 +251,8 @@ public final class Link {
                 .setLeaseMs((int) options.lease().toMillis())
                 .setGraceMs((int) options.grace().toMillis())
                 .setClusterId(clusterId)
-                .setFollowsRedirects(true);
+                .setFollowsRedirects(true)
+                .setRetriesSubscriptions(true);
     }
 
     private void send(ClientFrame frame) {
@@ -277,6 +278,7 @@ public final class Link {
                     abandon("The node's update does not match the client's revision.");
                 }
             }
+            case SUBSCRIPTION_REJECTED -> subscriptions.onRejected(frame.getSubscriptionRejected());
             case LOST -> registrations.onLeasesLost(frame.getLost());
             case SERVICES -> {
                 CompletableFuture<List<String>> pending =

@@ -7,6 +7,7 @@ import io.mainstay.client.ServiceView.Freshness;
 import io.mainstay.client.Subscription;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Subscribe;
+import io.mainstay.registry.v1.SubscriptionRejected;
 import io.mainstay.registry.v1.Unsubscribe;
 import io.mainstay.registry.v1.Update;
 
@@ -32,11 +33,13 @@ import java.util.function.Consumer;
 final class SubscriptionTracker {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionTracker.class);
 
-    /// The node's limit per stream. The node closes the stream if it is exceeded.
+    /// The node's limit per stream.
     static final int MAX_SERVICES = 1_000;
 
     /// The node closes the stream on a longer name, which also drops the registrations.
     private static final int MAX_NAME_CHARS = 256;
+
+    static final long RETRY_MS = 5_000;
 
     private final Loop loop;
     private final Consumer<ClientFrame> sender;
@@ -50,6 +53,7 @@ final class SubscriptionTracker {
     private final Set<String> unsubscribed = new HashSet<>();
 
     private boolean connected;
+    private boolean isRetryScheduled;
 
     /// Set after a process pause: incoming updates may have been queued for the whole pause.
     private boolean awaitingConfirmation;
@@ -134,6 +138,7 @@ final class SubscriptionTracker {
         if (!connected) {
             return;
         }
+        service.isRejected = false;
         Subscribe.Builder subscribe =
                 Subscribe.newBuilder()
                         .setService(ProtoConverter.service(service.name))
@@ -191,10 +196,39 @@ final class SubscriptionTracker {
         }
     }
 
+    /// Marks the service's view as stale, and subscribes again later.
+    void onRejected(SubscriptionRejected rejection) {
+        SubscribedService service = services.get(rejection.getService().toLowerCase(Locale.ROOT));
+        if (service == null) {
+            return;
+        }
+        service.isRejected = true;
+        service.invalidateRevision();
+        if (service.setFreshness(Freshness.STALE)) {
+            service.notifySubscribers();
+        }
+        if (!isRetryScheduled) {
+            isRetryScheduled = true;
+            LOG.warn(
+                    "Cannot subscribe to {}, retrying in {} ms: {}",
+                    service.name,
+                    RETRY_MS,
+                    rejection.getMessage());
+            loop.schedule(RETRY_MS, this::retryRejected);
+        }
+    }
+
+    private void retryRejected() {
+        isRetryScheduled = false;
+        services.values().stream()
+                .filter(service -> service.isRejected)
+                .forEach(this::sendSubscribe);
+    }
+
     /// @return false if the update does not follow the known revision; the stream is then unusable
     boolean onUpdate(Update update) {
         SubscribedService service = services.get(update.getService().toLowerCase(Locale.ROOT));
-        if (service == null) {
+        if (service == null || service.isRejected) {
             return true;
         }
         switch (service.apply(update, clusterId)) {
@@ -250,6 +284,9 @@ final class SubscriptionTracker {
         /// The selector that filtered the current instances, if a wider one has been requested
         /// since; otherwise `null`.
         private @Nullable Selector narrowerSelector;
+
+        /// Whether the node has rejected the last Subscribe.
+        private boolean isRejected;
 
         private long revision;
         private Freshness freshness = Freshness.UNKNOWN;

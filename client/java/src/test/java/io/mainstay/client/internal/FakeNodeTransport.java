@@ -5,6 +5,7 @@ import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
 import io.mainstay.registry.v1.SessionKey;
+import io.mainstay.registry.v1.SubscriptionRejected;
 import io.mainstay.registry.v1.Update;
 import io.mainstay.registry.v1.Welcome;
 
@@ -128,6 +129,19 @@ final class FakeNodeTransport implements Transport {
         Listener to = listener;
         if (to != null) {
             to.received(ServerFrame.newBuilder().setUpdate(update).build());
+        }
+    }
+
+    void rejectSubscription(String service) {
+        Listener to = listener;
+        if (to != null) {
+            to.received(
+                    ServerFrame.newBuilder()
+                            .setSubscriptionRejected(
+                                    SubscriptionRejected.newBuilder()
+                                            .setService(service)
+                                            .setMessage("Full."))
+                            .build());
         }
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.client.ClientOptions;
 import io.mainstay.client.Selector;
 import io.mainstay.client.ServiceView.Freshness;
 import io.mainstay.client.Subscription;
+import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Instance;
 import io.mainstay.registry.v1.Update;
 
@@ -108,6 +109,32 @@ class SubscriptionTrackerTest {
         assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
         node.push(update(7, 7).build());
         assertThat(orders.view().live()).isTrue();
+    }
+
+    @Test
+    void aRejectedSubscriptionIsStaleUntilItsRetrySucceeds() {
+        Subscription orders = subscribe(Selector.ALL);
+        node.push(update(0, 7).addPut(instance("a")).build());
+
+        node.rejectSubscription("ORDERS");
+        node.push(update(0, 8).build());
+        assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
+        assertThat(orders.view().instances()).hasSize(1);
+
+        for (long waitedMs = 0; waitedMs < SubscriptionTracker.RETRY_MS; waitedMs += 100) {
+            loop.advance(100);
+        }
+        assertThat(node.frames.stream().filter(ClientFrame::hasSubscribe))
+                .extracting(frame -> frame.getSubscribe().getKnownRevision())
+                .containsExactly(0L, 0L);
+        assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
+
+        node.push(update(0, 9).addPut(instance("a")).addPut(instance("b")).build());
+        assertThat(orders.view().live()).isTrue();
+        assertThat(orders.view().instances()).hasSize(2);
+        assertThat(node.opened).hasSize(1);
+        assertThat(node.first(ClientFrame.FrameCase.HELLO).getHello().getRetriesSubscriptions())
+                .isTrue();
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
 import io.mainstay.registry.v1.Services;
 import io.mainstay.registry.v1.Status;
+import io.mainstay.registry.v1.SubscriptionRejected;
 import io.mainstay.registry.v1.Update;
 
 import java.util.Collections;
@@ -151,6 +152,14 @@ final class RegistryFrameMapper {
     static byte[] services(long requestId, Iterable<String> names) {
         return ServerFrame.newBuilder()
                 .setServices(Services.newBuilder().setRequestId(requestId).addAllNames(names))
+                .build()
+                .toByteArray();
+    }
+
+    static byte[] subscriptionRejected(String service, String message) {
+        return ServerFrame.newBuilder()
+                .setSubscriptionRejected(
+                        SubscriptionRejected.newBuilder().setService(service).setMessage(message))
                 .build()
                 .toByteArray();
     }

@@ -19,7 +19,6 @@ import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.InstanceSelector;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.push.PushSubscriber;
-import io.mainstay.registry.push.PushSubscription;
 import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.session.RegistrySession;
 import io.mainstay.registry.session.RegistrySessionConnection;
@@ -37,10 +36,8 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// The gRPC stream of one client process to the service registry. It is the connection of a
 /// registry session, and a subscriber of any number of services.
@@ -72,7 +69,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     private final RegistryStreamAuthorizer authorizer;
     private final ClientOrigin origin;
     private final GrpcCallAccount account = GrpcCallAccount.current();
-    private final Map<String, PushSubscription> subscriptions = new HashMap<>();
+    private final StreamSubscriptions subscriptions;
     private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
 
@@ -80,6 +77,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     private volatile boolean isInHome;
 
     private volatile boolean followsRedirects;
+    private boolean retriesSubscriptions;
     private boolean sameCluster;
     private String userName = "";
     private String clientName = "a client";
@@ -95,6 +93,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     RegistryStream(Context context, ServerCall<ClientFrame, byte[]> call, Metadata headers) {
         this.context = context;
         this.call = call;
+        this.subscriptions = new StreamSubscriptions(context.push());
         this.origin =
                 ClientOrigin.of(
                         address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
@@ -178,13 +177,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                 close(Status.OK);
             }
             case SUBSCRIBE -> subscribe(current, frame.getSubscribe());
-            case UNSUBSCRIBE -> {
-                PushSubscription old =
-                        subscriptions.remove(upper(frame.getUnsubscribe().getService()));
-                if (old != null) {
-                    old.close();
-                }
-            }
+            case UNSUBSCRIBE -> subscriptions.remove(upper(frame.getUnsubscribe().getService()));
             case LIST_SERVICES ->
                     send(
                             RegistryFrameMapper.services(
@@ -252,46 +245,29 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         if (error != null) {
             throw new FrameRejectedException(Status.INVALID_ARGUMENT, error);
         }
-        PushSubscription existing = subscriptions.get(service);
-        if ((existing == null || !existing.selector().equals(selector))
-                && !context.push().hasRoom(subscriptions.size())) {
-            throw new FrameRejectedException(
-                    Status.RESOURCE_EXHAUSTED,
-                    "Subscription rejected: the memory pool registry-subscriptions is full.");
-        }
-        if (existing != null) {
-            if (!existing.select(selector)) {
-                throw tooManySelectors(service);
-            }
+        long knownRevision = sameCluster ? request.getKnownRevision() : 0;
+        // A client that loses its stream loses its instances too, so it is rejected last.
+        String rejection =
+                subscriptions.put(
+                        service,
+                        selector,
+                        !retriesSubscriptions,
+                        () ->
+                                context.push()
+                                        .subscribe(
+                                                current.namespace(),
+                                                service,
+                                                selector,
+                                                knownRevision,
+                                                clientName,
+                                                new StreamSubscriber()));
+        if (rejection == null) {
             return;
         }
-        if (subscriptions.size() >= GrpcLimits.MAX_SUBSCRIPTIONS) {
-            throw new FrameRejectedException(
-                    Status.RESOURCE_EXHAUSTED,
-                    "A stream can subscribe to at most %d services."
-                            .formatted(GrpcLimits.MAX_SUBSCRIPTIONS));
+        if (!retriesSubscriptions) {
+            throw new FrameRejectedException(Status.RESOURCE_EXHAUSTED, rejection);
         }
-        long knownRevision = sameCluster ? request.getKnownRevision() : 0;
-        PushSubscription created =
-                context.push()
-                        .subscribe(
-                                current.namespace(),
-                                service,
-                                selector,
-                                knownRevision,
-                                clientName,
-                                new StreamSubscriber());
-        if (created == null) {
-            throw tooManySelectors(service);
-        }
-        subscriptions.put(service, created);
-    }
-
-    private static FrameRejectedException tooManySelectors(String service) {
-        return new FrameRejectedException(
-                Status.RESOURCE_EXHAUSTED,
-                "Subscription rejected: service %s has reached the limit of %d different selectors per node."
-                        .formatted(service, PushEngine.MAX_SELECTORS));
+        send(RegistryFrameMapper.subscriptionRejected(service, rejection));
     }
 
     private static String upper(String service) {
@@ -356,6 +332,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         userName = principal.name();
         sameCluster = hello.getClusterId().equals(context.config().clusterId());
         clientName = validated.displayName();
+        retriesSubscriptions = hello.getRetriesSubscriptions();
         RegistrySession resumed =
                 // A user that may no longer register must not resume a session, which would renew
                 // its instances.
@@ -478,7 +455,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
 
     @Override
     public void onReady() {
-        subscriptions.values().forEach(PushSubscription::onReady);
+        subscriptions.onReady();
         if (endThrottling()) {
             call.request(1);
         }
@@ -507,7 +484,6 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         }
         context.pendingHellos().remove(this);
         context.openStreams().remove(this);
-        subscriptions.values().forEach(PushSubscription::close);
         subscriptions.clear();
         RegistrySession current = session;
         if (current != null) {

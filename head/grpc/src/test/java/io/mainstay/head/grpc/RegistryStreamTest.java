@@ -102,21 +102,51 @@ class RegistryStreamTest {
     }
 
     @Test
-    void aFullPoolAllowsSixteenSubscriptionsAndThenEndsTheStream() throws Exception {
+    void aFullPoolRejectsTheSeventeenthSubscriptionAndKeepsTheStream() throws Exception {
+        MemoryPool pool = node.memory.pool(PoolKind.REGISTRY_SUBSCRIPTIONS);
+        try (MemoryAccount others = new MemoryAccount(pool);
+                GrpcRegistryTestClient watcher = client()) {
+            others.add(pool.limitBytes());
+            watcher.hello(Hello.newBuilder().setClientId("watcher").setRetriesSubscriptions(true));
+            subscribeToServices(watcher, 16);
+
+            watcher.subscribe("one-more", 0);
+
+            var rejection =
+                    watcher.next(
+                            ServerFrame::hasSubscriptionRejected,
+                            ServerFrame::getSubscriptionRejected);
+            assertThat(rejection.getService()).isEqualTo("ONE-MORE");
+            assertThat(rejection.getMessage()).contains("registry-subscriptions");
+            assertThat(watcher.register("orders", "a").getCode()).isEqualTo(Result.Code.DONE);
+            others.releaseAll();
+            watcher.subscribe("one-more", 0);
+            assertThat(watcher.update().getService()).isEqualTo("ONE-MORE");
+        }
+    }
+
+    @Test
+    void aClientThatCannotRetryLosesItsStreamOnlyAtTwiceThePoolsLimit() throws Exception {
         MemoryPool pool = node.memory.pool(PoolKind.REGISTRY_SUBSCRIPTIONS);
         try (MemoryAccount others = new MemoryAccount(pool);
                 GrpcRegistryTestClient watcher = client()) {
             others.add(pool.limitBytes());
             watcher.hello("watcher");
-            for (int i = 0; i < 16; i++) {
-                watcher.subscribe("service-" + i, 0);
-                assertThat(watcher.update().getFull()).isTrue();
-            }
+            subscribeToServices(watcher, 40);
+            others.add(pool.limitBytes());
 
             watcher.subscribe("one-more", 0);
 
             assertThat(watcher.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             assertThat(watcher.status().getDescription()).contains("registry-subscriptions");
+        }
+    }
+
+    private static void subscribeToServices(GrpcRegistryTestClient client, int count)
+            throws Exception {
+        for (int i = 0; i < count; i++) {
+            client.subscribe("service-" + i, 0);
+            assertThat(client.update().getFull()).isTrue();
         }
     }
 

@@ -1,11 +1,14 @@
 package io.mainstay.head.nacos.config;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.head.nacos.transport.NacosGrpcCall;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosMessage;
+
+import java.util.List;
 
 /// Handles the configuration requests of clients 2.x and 3.x.
 final class ConfigGrpcHandler {
@@ -22,16 +25,22 @@ final class ConfigGrpcHandler {
     private static final int MEDIUM_BYTES = 32 << 10;
 
     private final ConfigOperations operations;
-    private final EncodedMessageCache<Long> small =
-            new EncodedMessageCache<>(CACHE_BYTES / SMALL_BYTES);
-    private final EncodedMessageCache<Long> medium =
-            new EncodedMessageCache<>(CACHE_BYTES / MEDIUM_BYTES);
-    private final EncodedMessageCache<Long> large =
-            new EncodedMessageCache<>(CACHE_BYTES / DocumentLimits.MAX_CONTENT_BYTES);
-    private final EncodedMessageCache<ConfigName> notifications = new EncodedMessageCache<>(256);
+    private final EncodedMessageCache<Long> small;
+    private final EncodedMessageCache<Long> medium;
+    private final EncodedMessageCache<Long> large;
+    private final EncodedMessageCache<ConfigName> notifications;
 
-    ConfigGrpcHandler(ConfigOperations operations) {
+    ConfigGrpcHandler(ConfigOperations operations, MemoryPool memory) {
         this.operations = operations;
+        this.small = new EncodedMessageCache<>(CACHE_BYTES / SMALL_BYTES, memory);
+        this.medium = new EncodedMessageCache<>(CACHE_BYTES / MEDIUM_BYTES, memory);
+        this.large =
+                new EncodedMessageCache<>(CACHE_BYTES / DocumentLimits.MAX_CONTENT_BYTES, memory);
+        this.notifications = new EncodedMessageCache<>(256, memory);
+        memory.shrinkWith(
+                () ->
+                        List.of(small, medium, large, notifications)
+                                .forEach(EncodedMessageCache::clear));
     }
 
     void addTo(NacosRoutes routes) {

@@ -1,6 +1,7 @@
 package io.mainstay.head.nacos.config;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.nacos.transport.NacosRoutes;
@@ -17,7 +18,9 @@ public final class NacosConfigRoutes {
                 context.services().get(FeatureEventLoops.class).of(FeatureEventLoops.Feature.NACOS);
         Documents documents = context.services().get(Documents.class);
         ConfigOperations operations = new ConfigOperations(documents, vertx);
-        new ConfigGrpcHandler(operations).addTo(routes);
+        new ConfigGrpcHandler(
+                        operations, context.platform().memory().pool(PoolKind.NACOS_DOCUMENTS))
+                .addTo(routes);
         new ConfigHttpHandler(operations, new ConfigBulkHandler(operations)).addTo(routes);
         new ConfigHistoryHandler(operations).addTo(routes);
         new NacosNamespaceHandler(operations, context.services().get(AccessControl.class))
