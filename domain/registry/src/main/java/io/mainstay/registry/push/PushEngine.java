@@ -82,6 +82,12 @@ public final class PushEngine implements AppliedChanges.Sink {
         return memory.wouldAdmit(1) || (held < ALLOWANCE && !memory.isOverdrawn());
     }
 
+    /// Whether there is memory for a client that a rejection would disconnect. It may exceed the limit
+    /// by a quarter, which leaves room for the first subscriptions of other clients.
+    public boolean hasReserve() {
+        return memory.usedBytes() / 5 < memory.limitBytes() / 4;
+    }
+
     /// Subscribes to a service. The first push follows shortly and confirms the subscriber's
     /// revision, even if nothing changed.
     ///

@@ -22,13 +22,13 @@ final class StreamSubscriptions {
 
     /// Subscribes to the service, or replaces the selector of its subscription.
     ///
-    /// @param mayOverdraw whether it may use a full pool as a client's first subscriptions do
+    /// @param usesReserve see [PushEngine#hasReserve]
     /// @param opener returns `null` if the service has too many selectors
     /// @return the reason for a rejection, which ends an earlier subscription too; or `null`
     @Nullable String put(
             String service,
             InstanceSelector selector,
-            boolean mayOverdraw,
+            boolean usesReserve,
             Supplier<@Nullable PushSubscription> opener) {
         PushSubscription existing = byService.get(service);
         if (existing == null && byService.size() >= GrpcLimits.MAX_SUBSCRIPTIONS) {
@@ -36,7 +36,8 @@ final class StreamSubscriptions {
                     .formatted(GrpcLimits.MAX_SUBSCRIPTIONS);
         }
         if ((existing == null || !existing.selector().equals(selector))
-                && !push.hasRoom(mayOverdraw ? 0 : byService.size())) {
+                && !push.hasRoom(byService.size())
+                && !(usesReserve && push.hasReserve())) {
             remove(service);
             return "Subscription rejected: the memory pool registry-subscriptions is full.";
         }

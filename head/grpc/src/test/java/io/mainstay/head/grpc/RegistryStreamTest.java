@@ -126,19 +126,23 @@ class RegistryStreamTest {
     }
 
     @Test
-    void aClientThatCannotRetryLosesItsStreamOnlyAtTwiceThePoolsLimit() throws Exception {
+    void aClientThatCannotRetryMayExceedThePoolsLimitByAQuarter() throws Exception {
         MemoryPool pool = node.memory.pool(PoolKind.REGISTRY_SUBSCRIPTIONS);
         try (MemoryAccount others = new MemoryAccount(pool);
                 GrpcRegistryTestClient watcher = client()) {
             others.add(pool.limitBytes());
             watcher.hello("watcher");
             subscribeToServices(watcher, 40);
-            others.add(pool.limitBytes());
+            others.add(pool.limitBytes() / 4);
 
             watcher.subscribe("one-more", 0);
 
             assertThat(watcher.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             assertThat(watcher.status().getDescription()).contains("registry-subscriptions");
+            try (GrpcRegistryTestClient small = client()) {
+                small.hello("small");
+                subscribeToServices(small, 16);
+            }
         }
     }
 
