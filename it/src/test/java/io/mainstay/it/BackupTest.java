@@ -191,6 +191,10 @@ class BackupTest {
         flipped[bytes.length / 2] ^= 1;
         Files.write(other, flipped);
         assertThat(run("restore", "--check", other.toString()).output()).contains("is corrupt");
+        assertThat(restore(other, directory.resolve("partial")).output())
+                .contains("is corrupt", "holds an unfinished restore");
+        assertThat(run("restore", "--check", directory.toString()).output())
+                .contains(directory + " is a directory");
         Files.writeString(other, "{\"queues\": []}");
         assertThat(run("restore", "--check", other.toString()).output())
                 .contains("is not a Mainstay backup");

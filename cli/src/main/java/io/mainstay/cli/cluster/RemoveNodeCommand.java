@@ -147,7 +147,7 @@ final class RemoveNodeCommand extends AdminCommand {
                 out().println(
                                 "The node is still a voter in "
                                         + QuantityFormatter.plural(votes, "raft group")
-                                        + ".");
+                                        + ": see 'mainstay cluster status --groups'.");
                 out().flush();
             }
             previous = votes;

@@ -120,7 +120,17 @@ public final class BackupRestorer {
             throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
         BackupHeader header = readHeader(frames, name);
-        restoreInto(directory, header, frames::transferTo, name);
+        try {
+            restoreInto(directory, header, frames::transferTo, name);
+        } catch (IOException e) {
+            if (!Files.exists(directory.resolve(UNFINISHED_MARKER))) {
+                throw e;
+            }
+            throw new IOException(
+                    "%s (%s holds an unfinished restore, which the next one replaces)"
+                            .formatted(e.getMessage(), directory),
+                    e);
+        }
         return header;
     }
 

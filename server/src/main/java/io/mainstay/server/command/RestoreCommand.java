@@ -94,6 +94,9 @@ public final class RestoreCommand implements Callable<Integer> {
         // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         String name = file.toString();
+        if (!fromObjectStore && Files.isDirectory(file)) {
+            throw new CliException(ExitCode.FAILED, name + " is a directory, not a backup file");
+        }
         try (S3ObjectStore store = fromObjectStore ? openObjectStore() : null;
                 InputStream backup = open(store)) {
             if (check) {

@@ -1,5 +1,6 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.server.health.ClusterStatusSnapshot;
@@ -59,11 +60,12 @@ public record NodeRemovalPlan(
         DataLoss loss = DataLoss.afterMoves(now, node, contents);
         List<String> steps = new ArrayList<>();
         steps.add(
-                "The other nodes take over the %d data replicas of %s, and the %d raft groups that it leads."
+                "The other nodes take over the %s of %s, and the %s that it leads."
                         .formatted(
-                                placement.voterGroupCount(node),
+                                QuantityFormatter.plural(
+                                        placement.voterGroupCount(node), "data replica"),
                                 now.name(node),
-                                now.leaderCount(node)));
+                                QuantityFormatter.plural(now.leaderCount(node), "raft group")));
         if (targets < placement.maxReplicas(node)) {
             steps.add(
                     "Too few nodes remain for %d replicas, so some data groups will tolerate fewer failures."
@@ -84,15 +86,17 @@ public record NodeRemovalPlan(
         List<Integer> halted = now.dataGroupsHaltedBy(node);
         if (!now.canStop(node) && halted.isEmpty()) {
             return rejected(
-                    "Without %s the cluster would lose its quorum, since %s."
+                    "Without %s the cluster would lose its quorum, since %s. 'mainstay cluster status --groups' shows which raft groups need it."
                             .formatted(name, now.messages().quorumLossReason(node)));
         }
         int remaining = now.names().size() - 1;
         int voters = VoterPlan.voterCount(remaining);
         List<String> steps = new ArrayList<>();
         steps.add(
-                "The other nodes stop accepting %s and take over the %d raft groups that it leads."
-                        .formatted(name, now.leaderCount(node)));
+                "The other nodes stop accepting %s and take over the %s that it leads."
+                        .formatted(
+                                name,
+                                QuantityFormatter.plural(now.leaderCount(node), "raft group")));
         steps.add(
                 "It stops being a voter in %d raft groups; of the %d remaining nodes, %d %s."
                         .formatted(

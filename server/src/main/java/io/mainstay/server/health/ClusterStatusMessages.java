@@ -97,10 +97,10 @@ public final class ClusterStatusMessages {
                         .filter(snapshot::canStop)
                         .map(snapshot::name)
                         .collect(Collectors.joining(" or "));
-        return "%s may be lost at this moment: %s."
-                .formatted(
-                        dispensable.isEmpty() ? "No node" : "No node but " + dispensable,
-                        describeUnavailable());
+        return dispensable.isEmpty()
+                ? "No node may be lost at this moment: %s.".formatted(describeUnavailable())
+                : "No node but %s may be lost at this moment: %s.%s"
+                        .formatted(dispensable, describeUnavailable(), unreplicatedNote());
     }
 
     private String unreplicatedNote() {
