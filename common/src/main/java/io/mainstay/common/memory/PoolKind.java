@@ -128,6 +128,11 @@ public enum PoolKind {
             Branch.CACHES,
             32,
             "Documents and notifications in the format of Nacos"),
+    APOLLO_NAMES(
+            "apollo-names",
+            Branch.CACHES,
+            16,
+            "Names of documents with upper-case letters, which Apollo clients find in any case"),
     EUREKA_INSTANCES("eureka-instances", Branch.CACHES, 4, "Instances in Eureka's formats"),
     EUREKA_DOCUMENTS("eureka-documents", Branch.CACHES, 8, "The latest full fetches and deltas"),
 

@@ -49,11 +49,15 @@ final class ApolloCalls {
             Map<String, String> configurations,
             String releaseKey) {}
 
-    ApolloCalls(ApolloServiceUrls serviceUrls, ApolloLongPolls polls, Clock clock) {
+    ApolloCalls(
+            ApolloServiceUrls serviceUrls,
+            ApolloLongPolls polls,
+            Clock clock,
+            DocumentNameIndex names) {
         this.serviceUrls = serviceUrls;
         this.polls = polls;
         this.clock = clock;
-        this.names = new DocumentNameIndex(clock);
+        this.names = names;
     }
 
     void handle(ConfigCall call) {

@@ -1,6 +1,7 @@
 package io.mainstay.head.config.apollo;
 
 import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -59,7 +60,10 @@ public final class ApolloHeadFactory implements HeadFactory {
     public Head start(HeadContext context) throws IOException {
         Clock clock = context.platform().clock();
         ApolloLongPolls polls = new ApolloLongPolls(context.services().get(Documents.class), clock);
-        ApolloCalls calls = new ApolloCalls(serviceUrls(context), polls, clock);
+        DocumentNameIndex names =
+                new DocumentNameIndex(
+                        clock, context.platform().memory().pool(PoolKind.APOLLO_NAMES));
+        ApolloCalls calls = new ApolloCalls(serviceUrls(context), polls, clock, names);
         ConfigListener listener =
                 new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle);
         listener.onClose(
