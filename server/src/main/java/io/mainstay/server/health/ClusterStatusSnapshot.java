@@ -264,7 +264,7 @@ public record ClusterStatusSnapshot(
     }
 
     public int leaderCount(int node) {
-        return (int) groups().values().stream().filter(group -> group.leader() == node).count();
+        return (int) groups().values().stream().filter(group -> leader(group) == node).count();
     }
 
     /// Whether a node has applied everything that the group's leader had applied when this snapshot

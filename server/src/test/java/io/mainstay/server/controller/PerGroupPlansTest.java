@@ -113,6 +113,12 @@ class PerGroupPlansTest {
     }
 
     @Test
+    void unreachableNodeLeadsNoGroup() {
+        assertThat(without().leaderCount(1)).isPositive();
+        assertThat(without(1).leaderCount(1)).isZero();
+    }
+
+    @Test
     void groupThatNoNodeReportsIsHalted() {
         assertThat(without().state()).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
         assertThat(without(4, 5, 6).state()).isEqualTo(ClusterStatusSnapshot.State.HALTED);
