@@ -35,6 +35,7 @@ public final class MemoryPool {
 
     private volatile boolean hasWaiters;
     private volatile boolean hasRejected;
+    private volatile boolean hasDisconnected;
     private volatile long limitBytes;
     private volatile long reportedBytes;
     private volatile Runnable shrinker = () -> {};
@@ -96,6 +97,20 @@ public final class MemoryPool {
         boolean wasShort = hasRejected;
         hasRejected = false;
         return wasShort || isFull();
+    }
+
+    /// Records that a client loses its connection because the pool has no room for it.
+    public void onDisconnect() {
+        (parent == null ? this : parent).hasDisconnected = true;
+    }
+
+    /// Returns whether [#onDisconnect] was called since the last call.
+    public boolean takeDisconnect() {
+        if (!hasDisconnected) {
+            return false;
+        }
+        hasDisconnected = false;
+        return true;
     }
 
     /// Counts memory regardless of the limit.

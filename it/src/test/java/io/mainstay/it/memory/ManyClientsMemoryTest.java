@@ -399,6 +399,7 @@ class ManyClientsMemoryTest {
         }
 
         assertThat(node.process().log()).contains("no memory for more of the client's resources");
+        Conditions.await("the finding", TIMEOUT, () -> FullStores.hasProblem(node, "buffers-full"));
         assertThat(FullStores.liveBytes(node) - idleBytes).isLessThan(countedBytes() * 11 / 10);
     }
 

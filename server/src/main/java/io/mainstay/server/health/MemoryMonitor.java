@@ -26,6 +26,9 @@ public final class MemoryMonitor {
     /// A shorter shortage is ordinary backpressure.
     private static final int SHORTAGE_CHECKS = 5;
 
+    /// A disconnect frees the client's memory, so it is reported for this many checks, in which the client usually retries.
+    private static final int DISCONNECT_CHECKS = 15;
+
     /// The recent health checks at which each pool was short, less those at which it was not.
     private final Map<PoolKind, Integer> shortChecks = new EnumMap<>(PoolKind.class);
 
@@ -111,11 +114,14 @@ public final class MemoryMonitor {
                         (kind, pool) -> {
                             boolean isShort =
                                     kind.branch() != PoolKind.Branch.CACHES && pool.takeShortage();
+                            int previous = shortChecks.getOrDefault(kind, 0);
                             int count =
-                                    Math.clamp(
-                                            shortChecks.getOrDefault(kind, 0) + (isShort ? 1 : -1),
-                                            0,
-                                            SHORTAGE_CHECKS + 2);
+                                    pool.takeDisconnect()
+                                            ? SHORTAGE_CHECKS + DISCONNECT_CHECKS
+                                            : Math.clamp(
+                                                    previous + (isShort ? 1 : -1),
+                                                    0,
+                                                    Math.max(previous, SHORTAGE_CHECKS + 2));
                             shortChecks.put(kind, count);
                             if (count >= SHORTAGE_CHECKS) {
                                 full.add(kind.externalName());

@@ -181,10 +181,11 @@ public final class ClientTraffic {
 
     /// Charges what the client has registered, until the connection closes. Called on its event loop.
     ///
-    /// @return false if the pool of connections has no room
+    /// @return false if the pool of connections has no room; the caller must then close the connection
     public boolean tryChargeMore(int bytes) {
         MemoryPool pool = chargedPool;
         if (pool != null && !pool.tryAdd(bytes)) {
+            pool.onDisconnect();
             return false;
         }
         chargedBytes += bytes;
