@@ -492,7 +492,9 @@ class ConsoleMessagingTest {
         assertThat(org.assertj.core.api.Assertions.catchThrowable(channel::basicRecover))
                 .isInstanceOf(AlreadyClosedException.class)
                 .hasMessageContaining("320");
-        // The page requested a connection that was already closed.
+        // The page requests the closed connection until it is left.
+        open("overview");
+        browser.awaitText("h1", "Overview");
         assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
 
