@@ -78,7 +78,7 @@ public interface TopicStore {
     @Nullable PartitionOffsets recentOffsets(TopicView topic, int partition);
 
     /// Fetches offsets that include every record acknowledged before this call, at any node. The
-    /// result lacks the partitions that do not exist or are unavailable, and has no leader epochs.
+    /// result lacks the partitions that do not exist or are unavailable, and has no leader epochs. It waits briefly for the partitions of a new topic.
     ///
     /// @param partitions [ids][TopicView#partitionId], which are also the keys of the result
     CompletableFuture<Map<Long, PartitionOffsets>> currentOffsets(Collection<Long> partitions);

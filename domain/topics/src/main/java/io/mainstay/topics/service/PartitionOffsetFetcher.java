@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
@@ -60,6 +61,7 @@ final class PartitionOffsetFetcher {
     CompletableFuture<Map<Long, PartitionOffsets>> current(Collection<Long> partitions) {
         Map<Long, PartitionOffsets> found = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> queries = new ArrayList<>();
+        CompletableFuture<Void> ended = delays.after(TIMEOUT_MS);
         byRaftGroup(partitions)
                 .forEach(
                         (group, ids) -> {
@@ -67,26 +69,43 @@ final class PartitionOffsetFetcher {
                                     from < ids.size();
                                     from += MAX_PARTITIONS_PER_QUERY) {
                                 int to = Math.min(ids.size(), from + MAX_PARTITIONS_PER_QUERY);
-                                queries.add(
-                                        query(group, ids.subList(from, to))
-                                                .thenAccept(found::putAll));
+                                queries.add(fetch(group, ids.subList(from, to), found, ended));
                             }
                         });
-        CompletableFuture<Void> ended = delays.after(TIMEOUT_MS);
         var _ =
                 CompletableFuture.allOf(queries.toArray(CompletableFuture[]::new))
                         .thenAccept(ended::complete);
         return ended.thenApply(_ -> new TreeMap<>(found));
     }
 
-    private CompletableFuture<Map<Long, PartitionOffsets>> query(int group, List<Long> ids) {
-        CompletableFuture<Map<Long, PartitionOffsets>> found = new CompletableFuture<>();
-        service.read(
-                group,
-                PartitionRpcs.OFFSETS,
-                ids,
-                result -> found.complete(result.orElse(Map.of())));
-        return found;
+    /// Adds the offsets of one raft group to `found`. A new topic is listed before its partitions exist in their groups, so those that the group lacks are fetched again until `ended`.
+    private CompletableFuture<Void> fetch(
+            int group,
+            List<Long> ids,
+            Map<Long, PartitionOffsets> found,
+            CompletableFuture<Void> ended) {
+        CompletableFuture<Result<Map<Long, PartitionOffsets>>> response = new CompletableFuture<>();
+        service.read(group, PartitionRpcs.OFFSETS, ids, response::complete);
+        return response.thenCompose(
+                result -> {
+                    if (!(result
+                            instanceof Result.Applied<Map<Long, PartitionOffsets>>(var offsets))) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    found.putAll(offsets);
+                    TopicsView view = topics.get();
+                    List<Long> unopened =
+                            ids.stream()
+                                    .filter(
+                                            id ->
+                                                    !offsets.containsKey(id)
+                                                            && view.topicOf(id) != null)
+                                    .toList();
+                    return unopened.isEmpty() || ended.isDone()
+                            ? CompletableFuture.completedFuture(null)
+                            : delays.after(0)
+                                    .thenCompose(_ -> fetch(group, unopened, found, ended));
+                });
     }
 
     private Map<Integer, List<Long>> byRaftGroup(Collection<Long> partitions) {
