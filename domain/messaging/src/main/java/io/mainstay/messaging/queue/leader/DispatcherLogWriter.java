@@ -132,17 +132,21 @@ final class DispatcherLogWriter {
             return false;
         }
         long now = dispatcher.nowMs();
-        if (settlingSinceMs == NEVER) {
+        // Also after the time has stepped back.
+        if (settlingSinceMs > now) {
             settlingSinceMs = now;
             if (dispatcher.isReplicated()) {
                 lingerMs = REPLICATED_ACK_LINGER_MS;
-                dispatcher.requestIterationAfter(now + lingerMs);
             } else {
                 lingerMs = ACK_LINGER_MS;
                 dispatcher.runAt(now + lingerMs, () -> {});
             }
         }
-        return flushRequested || now - settlingSinceMs >= lingerMs;
+        boolean isDue = flushRequested || now - settlingSinceMs >= lingerMs;
+        if (!isDue && lingerMs == REPLICATED_ACK_LINGER_MS) {
+            dispatcher.requestIterationAfter(settlingSinceMs + lingerMs);
+        }
+        return isDue;
     }
 
     private void onProposalCompleted(

@@ -267,9 +267,11 @@ public final class QueueDispatcher {
     }
 
     /// Requests an iteration within [#IDLE_TICK_MS] after the given time, without a dedicated
-    /// wake-up.
+    /// wake-up. Only the earliest time is kept, so repeat the request in each iteration before it.
     void requestIterationAfter(long atMs) {
-        iterationAfterMs = Math.min(iterationAfterMs, atMs);
+        if (atMs < iterationAfterMs) {
+            iterationAfterMs = atMs;
+        }
     }
 
     // --- for other callers ----------------------------------------------------------------------
