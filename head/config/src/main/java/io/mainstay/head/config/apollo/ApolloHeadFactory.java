@@ -59,17 +59,21 @@ public final class ApolloHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         Clock clock = context.platform().clock();
-        ApolloLongPolls polls = new ApolloLongPolls(context.services().get(Documents.class), clock);
+        Documents documents = context.services().get(Documents.class);
+        ApolloLongPolls polls = new ApolloLongPolls(documents, clock);
         DocumentNameIndex names =
                 new DocumentNameIndex(
                         clock, context.platform().memory().pool(PoolKind.APOLLO_NAMES));
         ApolloCalls calls = new ApolloCalls(serviceUrls(context), polls, clock, names);
         ConfigListener listener =
                 new ConfigListener(context, PORT, ClientProtocol.APOLLO, calls::handle);
+        Runnable tick =
+                () -> {
+                    polls.tick();
+                    names.tick(documents);
+                };
         listener.onClose(
-                context.platform()
-                                .threads()
-                                .every("apollo-polls", Duration.ofSeconds(1), polls::tick)
+                context.platform().threads().every("apollo-polls", Duration.ofSeconds(1), tick)
                         ::close);
         return listener;
     }

@@ -73,6 +73,20 @@ class DocumentNameIndexTest {
     }
 
     @Test
+    void onlyAnOutdatedIndexIsEvicted() {
+        publish("Orders.yml");
+        resolve("orders.yml");
+        clock.advance(Duration.ofSeconds(2));
+        index.evictOutdated(documents.view());
+        assertThat(pool.usedBytes()).isPositive();
+
+        publish("Prices.yml");
+        index.evictOutdated(documents.view());
+
+        assertThat(pool.usedBytes()).isZero();
+    }
+
+    @Test
     void aFullPoolEvictsAnIndexAfterASecondAndNamesAreStillFound() {
         publish("Orders.yml");
         resolve("orders.yml");
