@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPOutputStream;
 
 /// Tests `mainstay backup` of a node under client load, and `mainstay restore` of the result.
 class BackupTest {
@@ -198,6 +199,11 @@ class BackupTest {
         Files.writeString(other, "{\"queues\": []}");
         assertThat(run("restore", "--check", other.toString()).output())
                 .contains("is not a Mainstay backup");
+        try (var compressed = new GZIPOutputStream(Files.newOutputStream(other))) {
+            compressed.write(bytes);
+        }
+        assertThat(run("restore", "--check", other.toString()).output())
+                .contains("compressed with gzip");
         assertThat(run("restore", "--check", directory.resolve("none").toString()).exitCode())
                 .isEqualTo(5);
 

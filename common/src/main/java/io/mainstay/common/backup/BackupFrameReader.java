@@ -26,6 +26,9 @@ public final class BackupFrameReader {
         this.name = name;
         byte[] line = in.readNBytes(BackupFrame.firstLine().length);
         String text = new String(line, StandardCharsets.US_ASCII);
+        if (line.length >= 2 && line[0] == 0x1f && line[1] == (byte) 0x8b) {
+            throw new IOException(name + " is compressed with gzip: decompress it first");
+        }
         if (!text.startsWith(BackupFrame.MAGIC)) {
             throw new IOException(name + " is not a Mainstay backup");
         }

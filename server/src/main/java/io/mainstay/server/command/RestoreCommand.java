@@ -173,7 +173,11 @@ public final class RestoreCommand implements Callable<Integer> {
         try {
             requirePresent(config, contents.evictedSegments(), false);
         } catch (IOException e) {
-            fields.put("warning", (header.warning() + " " + e.getMessage()).strip());
+            fields.put(
+                    "warning",
+                    ("%s The backup was restored, but messages in these objects cannot be read until they are back in the store. %s"
+                                    .formatted(header.warning(), e.getMessage()))
+                            .strip());
         }
         fields.put("data", config.dataDir().toString());
         fields.put("newCluster", contents.cluster());
