@@ -97,7 +97,7 @@ final class ReplaceNodeCommand extends AdminCommand {
         if (Boolean.TRUE.equals(CliJson.member(plan, "losesData")) && !loseData) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "nothing was changed: some data exists only on this node; pass --lose-data to accept its loss");
+                    "nothing was changed: data may be lost, as the plan says; pass --lose-data to accept that");
         }
         confirm(yes, "Replace node " + NodeDisplayName.of(plan, node) + "?");
         Object invitation =

@@ -15,6 +15,9 @@ import java.util.TreeSet;
 record DataLoss(List<String> messages) {
     static final DataLoss NONE = new DataLoss(List.of());
 
+    /// The operator accepts the loss from these lists, so they are cut only when they are huge.
+    private static final int MAX_LISTED = 1_000;
+
     /// Returns the loss if no replica moves off the node first. A group counts even if it seems
     /// empty, because a client may be creating a queue in it.
     ///
@@ -32,14 +35,14 @@ record DataLoss(List<String> messages) {
         if (!groups.isEmpty()) {
             messages.add(
                     "Data groups that are on no other node will be lost, with all their contents: %s."
-                            .formatted(GroupContents.abbreviate(groups)));
+                            .formatted(GroupContents.abbreviate(groups, MAX_LISTED)));
         } else if (!now.reports().containsKey(node)
                 && now.groups().values().stream().noneMatch(RaftGroupReport::isDataGroup)) {
             // If no node reports a data group, the data groups are on the unreachable node.
             messages.add(
                     "The data of its queues, topics and transactions is on no other node and will be lost.");
         }
-        return new DataLoss(messages).withMajoritiesOf(List.copyOf(recoverable));
+        return new DataLoss(messages).withMajoritiesOf(List.copyOf(recoverable), contents);
     }
 
     /// Whether a group with one replica is in the middle of a move, and the other voter responds.
@@ -65,18 +68,24 @@ record DataLoss(List<String> messages) {
         if (!names.isEmpty()) {
             messages.add(
                     "Messages that have their only replica on that node will be lost: %s."
-                            .formatted(GroupContents.abbreviate(names)));
+                            .formatted(GroupContents.abbreviate(names, MAX_LISTED)));
         }
         return messages;
     }
 
     /// Adds the data groups that have no quorum without the node.
-    private DataLoss withMajoritiesOf(List<Integer> groups) {
+    private DataLoss withMajoritiesOf(List<Integer> groups, GroupContents contents) {
         List<String> all = new ArrayList<>(messages);
         if (!groups.isEmpty()) {
             all.add(
                     "These data groups have no quorum: %s. Once half of a group's voters are removed, it continues from its most recent replica, and loses the writes that only those nodes had."
-                            .formatted(GroupContents.abbreviate(groups)));
+                            .formatted(GroupContents.abbreviate(groups, MAX_LISTED)));
+            List<String> names = contents.in(groups);
+            if (!names.isEmpty()) {
+                all.add(
+                        "Recent writes to these may be lost: %s."
+                                .formatted(GroupContents.abbreviate(names, MAX_LISTED)));
+            }
         }
         return new DataLoss(all);
     }

@@ -41,9 +41,11 @@ public interface GroupContents {
 
     /// Joins the first few entries for a message.
     static String abbreviate(List<?> all) {
-        return all.stream().limit(MAX_LISTED).map(String::valueOf).collect(Collectors.joining(", "))
-                + (all.size() > MAX_LISTED
-                        ? " and %d more".formatted(all.size() - MAX_LISTED)
-                        : "");
+        return abbreviate(all, MAX_LISTED);
+    }
+
+    static String abbreviate(List<?> all, int max) {
+        return all.stream().limit(max).map(String::valueOf).collect(Collectors.joining(", "))
+                + (all.size() > max ? " and %d more".formatted(all.size() - max) : "");
     }
 }

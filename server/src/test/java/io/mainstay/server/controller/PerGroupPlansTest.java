@@ -168,11 +168,34 @@ class PerGroupPlansTest {
         moveOnlyReplicaToNodeTwo(List.of());
 
         assertThat(NodeRemovalPlan.immediate(without(2), 2, CONTENTS).loss().messages())
-                .singleElement()
-                .asString()
-                .contains("have no quorum: 3.");
+                .satisfiesExactly(
+                        groups -> assertThat(groups).contains("have no quorum: 3."),
+                        contents ->
+                                assertThat(contents)
+                                        .startsWith("Recent writes")
+                                        .contains("topic clicks"));
         assertThat(NodeRemovalPlan.immediate(without(2, 6), 2, CONTENTS).loss().messages())
-                .anyMatch(message -> message.contains("topic clicks"));
+                .anyMatch(message -> message.contains("will be lost: topic clicks"));
+    }
+
+    @Test
+    void planNamesEveryGroupWithoutAQuorum() {
+        intent.clear();
+        for (int id = 1; id <= 8; id++) {
+            intent.put(id, DataGroup.settled(id, 3, List.of(1, 5, 6), 1));
+        }
+
+        assertThat(
+                        NodeRemovalPlan.immediate(
+                                        without(5, 6),
+                                        6,
+                                        groups ->
+                                                groups.stream().map(id -> "queue q" + id).toList())
+                                .loss()
+                                .messages())
+                .satisfiesExactly(
+                        groups -> assertThat(groups).contains("1, 2, 3, 4, 5, 6, 7, 8."),
+                        contents -> assertThat(contents).contains("queue q1,", "queue q8."));
     }
 
     @Test
