@@ -175,7 +175,7 @@ public final class RestoreCommand implements Callable<Integer> {
         } catch (IOException e) {
             fields.put(
                     "warning",
-                    ("%s The backup was restored, but messages in these objects cannot be read until they are back in the store. %s"
+                    ("%s The backup was restored, but its tiered messages cannot be read without their objects. %s"
                                     .formatted(header.warning(), e.getMessage()))
                             .strip());
         }
