@@ -190,7 +190,10 @@ class PerGroupPlansTest {
                                         without(5, 6),
                                         6,
                                         groups ->
-                                                groups.stream().map(id -> "queue q" + id).toList())
+                                                groups.stream()
+                                                        .filter(intent::containsKey)
+                                                        .map(id -> "queue q" + id)
+                                                        .toList())
                                 .loss()
                                 .messages())
                 .satisfiesExactly(
