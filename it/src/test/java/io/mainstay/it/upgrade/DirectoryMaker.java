@@ -48,7 +48,7 @@ class DirectoryMaker {
         }
     }
 
-    static String classpath() {
+    private static String classpath() {
         Path program = Path.of(System.getProperty("first.release"));
         return program.resolve("classes") + ":" + program.resolve("lib") + "/*";
     }

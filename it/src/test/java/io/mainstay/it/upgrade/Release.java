@@ -41,7 +41,17 @@ public enum Release {
 
     /// Returns the class path of the release. The first caller builds it from the git history,
     /// which takes minutes; callers in other JVMs wait for that build.
-    public synchronized String classpath() throws IOException, InterruptedException {
+    public String classpath() throws IOException, InterruptedException {
+        return classpath(version, commit);
+    }
+
+    /// Like [#classpath], for the first release, which had no clusters.
+    static String firstClasspath() throws IOException, InterruptedException {
+        return classpath("0.1.0", "aff6185");
+    }
+
+    private static synchronized String classpath(String version, String commit)
+            throws IOException, InterruptedException {
         Path sources = Files.createDirectories(BUILDS.resolve(version));
         try (FileChannel lock =
                 FileChannel.open(
@@ -50,7 +60,7 @@ public enum Release {
                         StandardOpenOption.WRITE)) {
             lock.lock();
             if (!Files.exists(sources.resolve("built"))) {
-                build(sources);
+                build(sources, commit);
                 Files.createFile(sources.resolve("built"));
             }
         }
@@ -59,7 +69,8 @@ public enum Release {
     }
 
     /// Checks out the commit in a repository of its own, because the build records the commit id.
-    private void build(Path sources) throws IOException, InterruptedException {
+    private static void build(Path sources, String commit)
+            throws IOException, InterruptedException {
         run(sources, "git", "init", "-q");
         run(sources, "git", "fetch", "-q", REPOSITORY.toString(), "HEAD");
         run(sources, "git", "checkout", "-q", "-f", commit);

@@ -13,10 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Tests a client that keeps running while its node is upgraded. Needs a build of the first
-/// release, as [DirectoryMaker] does. [UpgradeTest] covers a client that was stopped during the
-/// upgrade.
-@EnabledIfSystemProperty(named = "first.release", matches = ".+")
+/// Tests a client that keeps running while its node is upgraded. [UpgradeTest] covers a client
+/// that was stopped during the upgrade.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RunningClientTest {
 
     @TempDir Path directory;
@@ -30,7 +29,7 @@ class RunningClientTest {
                 NodeProcess.start(
                         JavaProcess.sameJava(),
                         List.of(),
-                        DirectoryMaker.classpath(),
+                        Release.firstClasspath(),
                         home,
                         UpgradeTest.settings(8))) {
             port = old.grpcPort();
