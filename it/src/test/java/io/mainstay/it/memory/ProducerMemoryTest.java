@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ProducerMemoryTest {
     private static final String STATE = "memory.state-bytes=2MiB";
-    private static final int PARTITIONS = 200;
+
+    /// A store is found full up to 100 ms late. The producers of that time must fit in the memory that it leaves for the other stores, which is below 100 KB here.
+    private static final int PARTITIONS = 20;
+
     private static final int MAX_TRIES = 10_000;
 
     @TempDir Path home;
