@@ -2,9 +2,11 @@ package io.mainstay.head.gateway.upstream;
 
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2SettingsFrame;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -52,7 +54,7 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
     /// The further window of a busy connection, while the pool has less than a quarter of its limit.
     private static final int BONUS_BYTES = 256 << 10;
 
-    /// A frame keeps the whole read buffer of which it is a slice.
+    /// Covers the allocator's rounding, and the buffer in which the codec collects the next frame.
     private static final int COPIES = 2;
 
     /// Counted for the objects of each waiting frame, which may have a single byte.
@@ -194,8 +196,22 @@ public final class Http2InputBacklog extends ChannelInboundHandlerAdapter {
             totalBytes += bytes;
             receivedBytes += bytes;
             share.markWaiting();
+            context.fireChannelRead(detach(context, data));
+        } else {
+            context.fireChannelRead(message);
         }
-        context.fireChannelRead(message);
+    }
+
+    /// Copies a frame out of its read buffer, which can be many times larger, and would stay for as long as the frame waits here or for the receiver.
+    private static Http2DataFrame detach(ChannelHandlerContext context, Http2DataFrame data) {
+        ByteBuf content = data.content();
+        try {
+            ByteBuf copy = context.alloc().buffer(content.readableBytes()).writeBytes(content);
+            return new DefaultHttp2DataFrame(copy, data.isEndStream(), data.padding())
+                    .stream(data.stream());
+        } finally {
+            data.release();
+        }
     }
 
     @Override
