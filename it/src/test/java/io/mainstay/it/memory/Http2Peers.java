@@ -32,9 +32,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /// HTTP/2 clients, by default each on a connection of its own, and a service with endless responses.
@@ -46,6 +48,8 @@ final class Http2Peers implements AutoCloseable {
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Set<String> statuses = ConcurrentHashMap.newKeySet();
+
+    private final Queue<Channel> connections = new ConcurrentLinkedQueue<>();
 
     private @Nullable Channel shared;
 
@@ -194,6 +198,7 @@ final class Http2Peers implements AutoCloseable {
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
+                                connections.add(channel);
                                 channel.pipeline()
                                         .addLast(
                                                 Http2FrameCodecBuilder.forClient().build(),
@@ -227,6 +232,14 @@ final class Http2Peers implements AutoCloseable {
 
     @Override
     public void close() {
+        // A loop that is running tasks when it is shut down without a quiet period leaves its
+        // channels open. Closing behind the codec skips its wait for open streams.
+        loop.submit(
+                        () ->
+                                connections.stream()
+                                        .filter(Channel::isOpen)
+                                        .forEach(each -> each.pipeline().firstContext().close()))
+                .syncUninterruptibly();
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }
