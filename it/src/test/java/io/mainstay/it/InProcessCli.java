@@ -1,6 +1,6 @@
 package io.mainstay.it;
 
-import io.mainstay.cli.AdminCliMain;
+import io.mainstay.cli.main.AdminCliMain;
 
 import picocli.CommandLine.Model.OptionSpec;
 

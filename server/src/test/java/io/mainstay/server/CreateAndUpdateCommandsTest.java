@@ -3,10 +3,10 @@ package io.mainstay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.main.AdminCliMain;
 import io.mainstay.server.node.ServerNode;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.cli.AdminCliMain;
+import io.mainstay.cli.main.AdminCliMain;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

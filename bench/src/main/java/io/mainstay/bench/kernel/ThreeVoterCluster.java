@@ -2,8 +2,8 @@ package io.mainstay.bench.kernel;
 
 import io.mainstay.kernel.group.MultiVoterBootstrap;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.TcpPeerLink;

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 

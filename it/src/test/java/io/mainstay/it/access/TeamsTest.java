@@ -12,9 +12,9 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 
-import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.main.AdminCliMain;
 import io.mainstay.client.ClientOptions;
 import io.mainstay.client.Credentials;
 import io.mainstay.client.Instance;

@@ -2,7 +2,7 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.PeerCalls;
 
 import org.slf4j.Logger;

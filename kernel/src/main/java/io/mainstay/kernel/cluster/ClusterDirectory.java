@@ -1,6 +1,6 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.PeerKeys;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;

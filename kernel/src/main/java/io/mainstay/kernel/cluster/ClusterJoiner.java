@@ -1,8 +1,8 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.JoinClient;
 import io.mainstay.kernel.peer.PeerCallException;
 import io.mainstay.platform.Disk;

@@ -3,7 +3,7 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.kernel.group.DiskQuorum;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;

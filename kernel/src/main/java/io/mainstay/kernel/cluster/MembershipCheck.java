@@ -2,7 +2,7 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.JoinClient;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.platform.Disk;

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;

@@ -2,8 +2,8 @@ package io.mainstay.kernel.controller;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
 /// format. A wiped directory gets a new identity.
 ///
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
-///     [DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one.
+///     [io.mainstay.kernel.group.engine.DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one.
 ///     5 is either of them, in a directory with sealed segments. 6 is any of them, in a cluster at format level 6
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures
@@ -140,7 +140,7 @@ public record NodeIdentity(
         return stored;
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#dataGroups].
+    /// See [io.mainstay.kernel.host.RaftGroups#dataGroups].
     public static int dataGroups(Disk disk, int configured) throws IOException {
         if (!disk.exists(FILE)) {
             return configured;
@@ -296,7 +296,7 @@ public record NodeIdentity(
     }
 
     /// Returns this identity with exactly these data groups, each under the directory's id. Their
-    /// voters must then be replaced, see [ForceNewCluster].
+    /// voters must then be replaced, see [io.mainstay.kernel.recovery.ForceNewCluster].
     ///
     /// @param initialGroups the number of data groups that the cluster was bootstrapped with
     public NodeIdentity hosting(int initialGroups, Collection<Integer> groups) {

@@ -1,5 +1,5 @@
-/// The data directory as a whole: the identity of its node, upgrades of its format, and the forced
-/// recovery of a cluster that lost its majority. Start with [NodeIdentity].
+/// The identity of a data directory: its node, its cluster, its format and its replicas. See
+/// [NodeIdentity].
 @NullMarked
 package io.mainstay.kernel.directory;
 

@@ -2,9 +2,9 @@ package io.mainstay.kernel.domain;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.io.IOException;
 import java.util.List;

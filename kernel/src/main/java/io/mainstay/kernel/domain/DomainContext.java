@@ -3,7 +3,7 @@ package io.mainstay.kernel.domain;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.PlacementMachine;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.platform.Platform;
 

@@ -2,8 +2,6 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.PoolKind;
-import io.mainstay.kernel.group.log.LargePayload;
-import io.mainstay.kernel.group.proposal.PendingBytesLimiter;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

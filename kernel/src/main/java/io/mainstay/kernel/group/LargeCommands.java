@@ -4,7 +4,6 @@ import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.PayloadStore.Chunk;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import java.util.ArrayList;
 import java.util.List;

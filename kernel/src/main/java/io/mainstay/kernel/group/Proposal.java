@@ -1,9 +1,6 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.log.LargePayload;
-import io.mainstay.kernel.group.log.LogEntryCodec;
-import io.mainstay.kernel.group.transport.RaftFrame;
 
 import org.jspecify.annotations.Nullable;
 
@@ -212,22 +209,27 @@ public final class Proposal {
     }
 
     /// Creates a proposal from one that another node forwarded.
+    ///
+    /// @param commands see [#commands]; they are copied
     public static Proposal forwarded(
             int from,
-            RaftFrame.ForwardedProposal sent,
+            long proposalNumber,
+            ByteBuffer commands,
+            int count,
+            int level,
             @Nullable LargePayload payload,
             int term,
             Completion callback) {
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, callback, 0);
-        int bytes = sent.commands().remaining();
+        int bytes = commands.remaining();
         proposal.commands =
                 ByteBuffer.allocate(LogEntryCodec.HEADER_BYTES + bytes)
                         .position(LogEntryCodec.HEADER_BYTES)
-                        .put(sent.commands());
-        proposal.count = sent.count();
-        proposal.level = sent.level();
+                        .put(commands);
+        proposal.count = count;
+        proposal.level = level;
         proposal.origin = from;
-        proposal.number = sent.number();
+        proposal.number = proposalNumber;
         proposal.requiredTerm = term;
         proposal.payload = payload;
         return proposal;

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.LeaderDirectory;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
 
@@ -32,7 +33,7 @@ import java.util.function.IntPredicate;
 /// replicas are read directly. Use the result to route, plan and display; it proves nothing.
 ///
 /// Thread-safe. Reads take no lock and do no I/O.
-public final class GroupDirectory implements ReplicaListener {
+public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
 
     static final RpcMethod<HostReport, Boolean> REPORT =
             new RpcMethod<>(
@@ -109,11 +110,13 @@ public final class GroupDirectory implements ReplicaListener {
 
     /// Whether the nodes exchange reports. Below format level 5 they do not, and the directory knows
     /// only the local replicas.
+    @Override
     public boolean isShared() {
         return isShared.getAsBoolean();
     }
 
     /// Returns the group's leader, or -1 if none is known and reachable.
+    @Override
     public int leader(int group) {
         Source source = freshest(group);
         return source != null && source.hasLeader ? source.replica.leader() : -1;

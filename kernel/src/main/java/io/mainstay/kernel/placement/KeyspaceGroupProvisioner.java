@@ -1,12 +1,12 @@
 package io.mainstay.kernel.placement;
 
-import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 
 /// Creates the keyspace's raft group on first use, and gives this node its replica. Thread-safe.
 ///
@@ -27,17 +27,20 @@ public final class KeyspaceGroupProvisioner {
 
     private final RaftGroups groups;
     private final KeyspaceGroupMachine machine;
-    private final Supplier<ClusterMembers> members;
+    private final IntFunction<@Nullable String> directoryIds;
     private final CommandWriter<Boolean> writer;
     private final AtomicBoolean isRequesting = new AtomicBoolean();
     private final AtomicBoolean isAdding = new AtomicBoolean();
     private volatile String lastFailure = "";
 
+    /// @param directoryIds returns the id of a member's data directory, or null for an unknown node
     public KeyspaceGroupProvisioner(
-            RaftGroups groups, KeyspaceGroupMachine machine, Supplier<ClusterMembers> members) {
+            RaftGroups groups,
+            KeyspaceGroupMachine machine,
+            IntFunction<@Nullable String> directoryIds) {
         this.groups = groups;
         this.machine = machine;
-        this.members = members;
+        this.directoryIds = directoryIds;
         this.writer =
                 new CommandWriter<>(groups.meta(), MachineId.KEYSPACE_GROUP, MAX_PENDING_BYTES);
     }
@@ -60,9 +63,7 @@ public final class KeyspaceGroupProvisioner {
         Map<Integer, String> voters = new TreeMap<>();
         for (int node : groups.meta().status().voters()) {
             String directory =
-                    node == groups.nodeId()
-                            ? groups.directoryId()
-                            : members.get().directoryOf(node);
+                    node == groups.nodeId() ? groups.directoryId() : directoryIds.apply(node);
             if (directory == null) {
                 // This node has not applied that voter's join yet.
                 isRequesting.set(false);

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.placement;
 
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;

@@ -3,9 +3,8 @@ package io.mainstay.kernel.runtime;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaListener;
-import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Clock;
@@ -110,7 +109,7 @@ public final class ServiceRuntime implements AutoCloseable {
     }
 
     /// Sends requests to the leaders that the directory knows, without a search.
-    public void useDirectory(GroupDirectory directory) {
+    public void useDirectory(LeaderDirectory directory) {
         isFinalized = directory::isShared;
         locator.setKnownLeaders(
                 group -> directory.isShared() ? directory.leader(group) : ReplicaLocator.NO_NODE);

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryTree;
-import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMigration;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerThreads;
+import io.mainstay.kernel.recovery.ForceNewCluster;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SteppedNode;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.platform.sim.SimDisk;
@@ -73,8 +72,7 @@ class CorruptDirectoryTest {
         }
         if (file.endsWith(".state")
                 && isOnlyFencedGroup(node, Integer.parseInt(file.split("/")[1]))) {
-            assertThatThrownBy(() -> SnapshotLoadPolicy.requireLoaded(node.groups))
-                    .hasMessageContaining(file);
+            assertThatThrownBy(() -> node.groups.requireLoaded()).hasMessageContaining(file);
             return true;
         }
         for (int group = 0; group < 4; group++) {

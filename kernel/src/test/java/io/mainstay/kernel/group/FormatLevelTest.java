@@ -3,7 +3,6 @@ package io.mainstay.kernel.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.StoredInput;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 
 import org.junit.jupiter.api.Test;

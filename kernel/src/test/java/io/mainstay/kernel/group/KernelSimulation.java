@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.GroupEngine;
+import io.mainstay.kernel.host.RaftGroups;
 
 import org.apache.kafka.common.Uuid;
 

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;

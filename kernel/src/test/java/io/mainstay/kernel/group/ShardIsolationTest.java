@@ -7,6 +7,7 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.group.transport.ShardLayout;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;

@@ -1,7 +1,5 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.log.LargePayload;
-
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

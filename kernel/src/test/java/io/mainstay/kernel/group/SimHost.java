@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;

@@ -23,6 +23,7 @@ import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.group.transport.ShardLayout;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;

@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.LogMarker;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.PeerThreads;

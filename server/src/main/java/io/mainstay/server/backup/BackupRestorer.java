@@ -6,21 +6,21 @@ import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClockKeeper;
-import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.recovery.ForceNewCluster;
 import io.mainstay.kernel.timer.RetentionClock;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
-import io.mainstay.server.node.NewDirectoryMarker;
-import io.mainstay.server.node.RestoreMarker;
+import io.mainstay.server.directory.NewDirectoryMarker;
+import io.mainstay.server.directory.RestoreMarker;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -4,12 +4,11 @@ import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.engine.LogMarker;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.segment.SealedSegment;
 import io.mainstay.kernel.group.segment.SegmentStore;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.RecordType;
@@ -38,7 +37,7 @@ final class LocalBackupSource implements BackupSource {
     /// @throws IOException if the node lacks one of the replicas, or is adding or removing any
     LocalBackupSource(RaftGroups groups, ReplicaExporter exporter) throws IOException {
         this.exporter = exporter;
-        SnapshotLoadPolicy.requireLoaded(groups);
+        groups.requireLoaded();
         this.pin = groups.pinFiles();
         this.segments = groups.segments();
         for (int id : exporter.groups()) {

@@ -9,8 +9,7 @@ import io.mainstay.head.base.NodeBackup;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
@@ -133,7 +132,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     ///
     /// @param needsHold false if the caller protects the objects of tiered storage
     void write(OutputStream to, boolean allowsPartial, boolean needsHold) throws IOException {
-        SnapshotLoadPolicy.requireLoaded(groups);
+        groups.requireLoaded();
         if (!groupDirectory.isShared() && groups.hosted(GroupKind.DATA).isEmpty()) {
             throw new IOException(
                     "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them), or complete the upgrade with 'mainstay cluster finalize'");

@@ -21,7 +21,7 @@ import java.util.function.IntToLongFunction;
 
 /// Writes some replicas of a data directory as backup frames: the files that their snapshots need,
 /// then their journal records up to a synced position. The directory must be
-/// [pinned][io.mainstay.kernel.group.RaftGroups#pinFiles], or its node stopped.
+/// [pinned][io.mainstay.kernel.host.RaftGroups#pinFiles], or its node stopped.
 ///
 /// @param groups the replicated raft groups to export
 /// @param identity the identity of the restored node, if it takes the place of this directory's

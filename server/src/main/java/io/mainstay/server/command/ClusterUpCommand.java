@@ -5,6 +5,7 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
+import io.mainstay.common.Check;
 import io.mainstay.platform.real.Directories;
 
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
         try {
             Directories.create(data);
             for (int number = 1; number <= nodes; number++) {
-                all.add(LocalNodeProcess.of(data, number, settings));
+                all.add(LocalNodeProcess.of(mainClass(), data, number, settings));
             }
             start(all);
             print(all);
@@ -189,5 +190,10 @@ public final class ClusterUpCommand implements Callable<Integer> {
         out.println("  mainstay cluster status --server " + server);
         out.println("  kill a process, then check the status on another node");
         out.flush();
+    }
+
+    /// Returns the class of the root command, which is the program's entry point.
+    private Class<?> mainClass() {
+        return Check.present(spec, "no command line").root().userObject().getClass();
     }
 }

@@ -6,9 +6,8 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.server.Main;
+import io.mainstay.server.directory.NewDirectoryMarker;
 import io.mainstay.server.modules.ServerModules;
-import io.mainstay.server.node.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +43,7 @@ final class LocalNodeProcess {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
 
+    private final Class<?> mainClass;
     private final String name;
     private final Path home;
     private final Map<String, String> settings;
@@ -56,7 +56,9 @@ final class LocalNodeProcess {
     private volatile @Nullable Process process;
     private Map<String, String> addresses = Map.of();
 
-    private LocalNodeProcess(String name, Path home, Map<String, String> settings) {
+    private LocalNodeProcess(
+            Class<?> mainClass, String name, Path home, Map<String, String> settings) {
+        this.mainClass = mainClass;
         this.name = name;
         this.home = home;
         this.settings = settings;
@@ -65,14 +67,16 @@ final class LocalNodeProcess {
     /// Creates a node and writes its configuration file, with which it can also be started on its
     /// own.
     ///
+    /// @param mainClass the program's entry point
     /// @param number the node's number, starting at 1
     /// @param common the settings shared by all nodes
-    static LocalNodeProcess of(Path home, int number, Map<String, String> common)
+    static LocalNodeProcess of(
+            Class<?> mainClass, Path home, int number, Map<String, String> common)
             throws IOException {
         String name = "node-" + number;
         Map<String, String> settings = new LinkedHashMap<>();
         LocalNodeProcess node =
-                new LocalNodeProcess(name, home.toAbsolutePath().normalize(), settings);
+                new LocalNodeProcess(mainClass, name, home.toAbsolutePath().normalize(), settings);
         settings.put("node.id", name);
         int portOffset = PORT_STEP * (number - 1);
         // The first node uses the default ports implicitly, so it skips a protocol whose port
@@ -170,7 +174,7 @@ final class LocalNodeProcess {
                 command.add(flag);
             }
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass.getName()));
         command.addAll(List.of("start", "--data", home.resolve(name).toString()));
         command.addAll(List.of("--config", file(".yaml").toString()));
         command.addAll(List.of("--ready-file", file(".json").toString()));

@@ -3,6 +3,7 @@ package io.mainstay.server.command;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.node.StartedNode;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

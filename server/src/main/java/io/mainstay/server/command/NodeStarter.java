@@ -1,6 +1,7 @@
 package io.mainstay.server.command;
 
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.node.StartedNode;
 
 import java.io.IOException;
 

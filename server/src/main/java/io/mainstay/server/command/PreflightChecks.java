@@ -1,6 +1,6 @@
 package io.mainstay.server.command;
 
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.kernel.journal.VerifyReport;

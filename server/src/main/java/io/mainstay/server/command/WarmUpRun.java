@@ -5,6 +5,7 @@ import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.LoggingSetup;
+import io.mainstay.server.node.StartedNode;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

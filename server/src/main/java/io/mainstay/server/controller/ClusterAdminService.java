@@ -19,7 +19,7 @@ import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.controller.PlacementService;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;

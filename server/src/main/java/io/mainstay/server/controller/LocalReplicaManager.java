@@ -8,7 +8,7 @@ import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.RaftGroupReport;
 

@@ -2,7 +2,7 @@ package io.mainstay.server.health;
 
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.platform.Clock;

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.messaging.api.ClientConnections;
@@ -22,7 +22,6 @@ import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.history.HistoryEvent;
 import io.mainstay.server.history.HistorySeries;
 import io.mainstay.server.history.NodeHistory;
-import io.mainstay.server.node.NodeCore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +73,10 @@ public final class HistorySampler implements AutoCloseable {
             long cpuNanos) {}
 
     public HistorySampler(
-            NodeHistory history, NodeCore core, MessagingTotals messages, ResourceAlarm alarm) {
+            NodeHistory history,
+            MonitoredNode core,
+            MessagingTotals messages,
+            ResourceAlarm alarm) {
         this.history = history;
         this.platform = core.platform();
         this.groups = core.groups();

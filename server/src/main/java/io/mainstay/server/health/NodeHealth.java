@@ -7,7 +7,7 @@ import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ProtectionView.Scope;

@@ -10,12 +10,11 @@ import io.mainstay.head.base.ListenerLimitMetrics;
 import io.mainstay.head.rpc.GrpcServer;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
-import io.mainstay.server.node.NodeCore;
 import io.mainstay.server.trace.NodeTracing;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -178,7 +177,7 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
     }
 
     /// Registers the node-level metrics that operators and alerts use.
-    public void registerNode(NodeHealth health, NodeCore core) {
+    public void registerNode(NodeHealth health, MonitoredNode core) {
         Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
                 .description("Whether the node serves clients")
                 .register(meters);

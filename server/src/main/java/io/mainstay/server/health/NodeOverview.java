@@ -7,7 +7,7 @@ import io.mainstay.head.base.status.NodeSummaryJson;
 import io.mainstay.head.base.status.RaftGroupJson;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.platform.Clock;

@@ -3,7 +3,7 @@ package io.mainstay.server.health;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -8,7 +8,6 @@ import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.server.history.NodeHistory;
-import io.mainstay.server.node.NodeCore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ import java.util.function.Supplier;
 ///
 /// @param diskLimitBytes the free disk space below which writes are rejected
 public record NodeStatusProvider(
-        NodeCore core,
+        MonitoredNode core,
         BooleanSupplier hasStarted,
         NodeOverview nodeOverview,
         NodeHistory nodeHistory,

@@ -13,7 +13,6 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.server.node.NodeCore;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +31,14 @@ public final class PeerNodeStatsService implements PeerNodeStats {
                     RpcMethod.Codec.ofFields(
                             PeerNodeStatsService::write, PeerNodeStatsService::read));
 
-    private final NodeCore core;
+    private final MonitoredNode core;
     private final PeerRpc rpc;
     private final String name;
     private final long maxConnections;
     private final long startedNanos;
 
     /// @param name this node's configured name
-    public PeerNodeStatsService(NodeCore core, String name, long maxConnections) {
+    public PeerNodeStatsService(MonitoredNode core, String name, long maxConnections) {
         this.core = core;
         this.name = name;
         this.maxConnections = maxConnections;

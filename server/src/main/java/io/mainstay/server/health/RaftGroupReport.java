@@ -4,7 +4,7 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.directory.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

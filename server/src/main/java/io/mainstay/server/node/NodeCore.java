@@ -25,10 +25,10 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
@@ -50,6 +50,10 @@ import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.directory.DirectoryFormatMarker;
+import io.mainstay.server.directory.NewDirectoryMarker;
+import io.mainstay.server.directory.RestoreMarker;
+import io.mainstay.server.health.MonitoredNode;
 import io.mainstay.server.objectstore.NodeTiering;
 
 import org.jspecify.annotations.Nullable;
@@ -86,7 +90,7 @@ public record NodeCore(
         List<Domain> domains,
         ClusterManager cluster,
         CloseableStack parts)
-        implements AutoCloseable {
+        implements MonitoredNode, AutoCloseable {
 
     /// The number of nodes that host data replicas.
     private static final int DATA_REPLICAS = 3;
@@ -250,7 +254,8 @@ public record NodeCore(
         opened.set(groups);
         services.register(
                 KeyspaceGroupProvisioner.class,
-                new KeyspaceGroupProvisioner(groups, keyspaceGroup, cluster::members));
+                new KeyspaceGroupProvisioner(
+                        groups, keyspaceGroup, node -> cluster.members().directoryOf(node)));
         groups.setReplicaHints(group -> dataGroups.view().hostsOf(group));
         if (!isNew) {
             // Until `meta` is replayed its level may be too low for the state of the other groups.
@@ -529,6 +534,7 @@ public record NodeCore(
 
     /// Whether the node serves clients: every essential raft group has a leader, on any node,
     /// and the journal accepts writes.
+    @Override
     public boolean isReady() {
         return !journal.hasFailed()
                 && groups.hosted().stream()

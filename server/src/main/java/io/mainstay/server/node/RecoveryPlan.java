@@ -1,12 +1,12 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.directory.ForceNewCluster.GroupSummary;
-import io.mainstay.kernel.directory.ForceNewCluster.Inventory;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.recovery.ForceNewCluster.GroupSummary;
+import io.mainstay.kernel.recovery.ForceNewCluster.Inventory;
 
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,7 +2,6 @@ package io.mainstay.server.node;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.Messaging;
@@ -79,7 +78,7 @@ public final class RestoreVerifier {
     /// @throws IOException with a user-facing message if a node could not start on the directory
     public static Contents verify(NodeConfig config) throws IOException {
         try (NodeCore core = NodeCore.open(config)) {
-            SnapshotLoadPolicy.requireLoaded(core.groups());
+            core.groups().requireLoaded();
             // The removal of a member deletes the queues in its `single` group.
             Map<Integer, List<String>> names = namesByGroup(core.services());
             removeOldMembers(core);

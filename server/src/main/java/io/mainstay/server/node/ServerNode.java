@@ -48,7 +48,6 @@ import io.mainstay.platform.ObjectStore;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.backup.BackupScheduler;
 import io.mainstay.server.backup.NodeBackupWriter;
-import io.mainstay.server.command.StartedNode;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;

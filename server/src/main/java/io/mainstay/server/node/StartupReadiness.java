@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.time.Duration;
 import java.util.List;

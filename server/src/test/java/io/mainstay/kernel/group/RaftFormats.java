@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.snapshot.SnapshotServer;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.server.golden.GoldenFormat;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.node.StartedNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

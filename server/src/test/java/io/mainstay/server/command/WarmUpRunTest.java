@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.server.Main;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.node.StartedNode;
 
 import org.junit.jupiter.api.Test;
 

@@ -8,8 +8,8 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.Test;

@@ -13,8 +13,8 @@ import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.util.List;
 import java.util.Locale;

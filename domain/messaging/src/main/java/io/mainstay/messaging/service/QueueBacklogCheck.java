@@ -3,7 +3,7 @@ package io.mainstay.messaging.service;
 import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;

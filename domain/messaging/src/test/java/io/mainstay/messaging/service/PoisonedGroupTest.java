@@ -5,9 +5,9 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.runtime.ServiceRuntime;

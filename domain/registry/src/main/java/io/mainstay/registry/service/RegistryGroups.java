@@ -3,7 +3,7 @@ package io.mainstay.registry.service;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 
 import java.util.HashSet;
 import java.util.List;

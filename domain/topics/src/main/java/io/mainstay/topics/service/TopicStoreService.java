@@ -3,7 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;

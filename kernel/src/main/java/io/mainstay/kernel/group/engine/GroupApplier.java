@@ -1,13 +1,13 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.CommittedBatches;
 import io.mainstay.kernel.group.log.JournalRaftLog;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.LivePayloads;
 import io.mainstay.kernel.group.payload.PayloadRecord;

@@ -1,13 +1,13 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
-import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.RaftFrame;

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.directory.DirectoryUpgrade;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;

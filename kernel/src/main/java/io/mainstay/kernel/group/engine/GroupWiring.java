@@ -29,10 +29,10 @@ public class GroupWiring {
     private final LargeCommands largeCommands;
     private final RaftLatencies latencies = new RaftLatencies();
 
-    /// See [io.mainstay.kernel.group.RaftGroups#setTimeoutFactor].
+    /// See [io.mainstay.kernel.host.RaftGroups#setTimeoutFactor].
     public volatile int timeoutFactor = 1;
 
-    /// See [io.mainstay.kernel.group.RaftGroups#setReplicaHints].
+    /// See [io.mainstay.kernel.host.RaftGroups#setReplicaHints].
     public volatile IntFunction<List<Integer>> replicaHints = _ -> List.of();
 
     public GroupWiring(PeerLink link) {

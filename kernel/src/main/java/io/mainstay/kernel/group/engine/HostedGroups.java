@@ -54,7 +54,7 @@ public final class HostedGroups {
         runners.forEach(runner -> byId.remove(runner.group().id));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.host.RaftGroups#limitFormatLevel].
     public void limitFormatLevel(IntSupplier level) {
         formatLevel = level;
         all.forEach(runner -> runner.group().limitFormatLevel(this::formatLevel));

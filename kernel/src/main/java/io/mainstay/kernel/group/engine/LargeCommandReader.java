@@ -2,9 +2,9 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.log.BatchRef;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.journal.Journal;
 

@@ -111,7 +111,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;
 
-    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.host.RaftGroups#limitFormatLevel].
     private volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
@@ -623,7 +623,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         proposals.pending().setMemoryOnlyEnd(0);
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.host.RaftGroups#limitFormatLevel].
     public void limitFormatLevel(IntSupplier level) {
         maxFormatLevel = level;
     }

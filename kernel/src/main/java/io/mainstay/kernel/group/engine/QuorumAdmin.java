@@ -33,7 +33,7 @@ public final class QuorumAdmin {
         this.clock = clock;
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#followers].
+    /// See [io.mainstay.kernel.host.RaftGroups#followers].
     public Set<Integer> followers(int group) {
         Set<Integer> active = new TreeSet<>();
         long now = clock.nanoTime();
@@ -52,7 +52,7 @@ public final class QuorumAdmin {
         return active;
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#changeVoter].
+    /// See [io.mainstay.kernel.host.RaftGroups#changeVoter].
     public CompletableFuture<String> changeVoter(
             int group, int term, int node, String directory, boolean add) {
         Uuid id = Uuid.fromString(directory);
@@ -65,7 +65,7 @@ public final class QuorumAdmin {
                                 : engine.membership().removeVoter(node, id));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#committedVoters].
+    /// See [io.mainstay.kernel.host.RaftGroups#committedVoters].
     public CompletableFuture<List<Integer>> committedVoters(int group, int term) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -106,7 +106,7 @@ public final class QuorumAdmin {
         return result;
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#resign].
+    /// See [io.mainstay.kernel.host.RaftGroups#resign].
     public void resign(int group, int successor) {
         schedulers
                 .of(group)
@@ -119,7 +119,7 @@ public final class QuorumAdmin {
                         });
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#resignAll].
+    /// See [io.mainstay.kernel.host.RaftGroups#resignAll].
     public boolean resignAll(Duration timeout) throws InterruptedException {
         List<LocalGroup> led = new ArrayList<>();
         for (GroupRunner runner : hosted.all()) {

@@ -125,7 +125,7 @@ public final class RaftSchedulerPool {
         }
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#setCommitDelay].
+    /// See [io.mainstay.kernel.host.RaftGroups#setCommitDelay].
     public synchronized void setCommitDelay(Duration maxDelay) {
         commitDelay = maxDelay;
         schedulers.forEach(each -> each.commitLinger.setMaxDelay(maxDelay));

@@ -87,7 +87,7 @@ public final class ReplicaChanger {
         hosted.all().forEach(runner -> announced.put(runner.group().id, runner.group()));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#addReplicaListener].
+    /// See [io.mainstay.kernel.host.RaftGroups#addReplicaListener].
     public void addListener(ReplicaListener listener) {
         synchronized (listeners) {
             listeners.add(listener);
@@ -95,7 +95,7 @@ public final class ReplicaChanger {
         }
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#addReplicas].
+    /// See [io.mainstay.kernel.host.RaftGroups#addReplicas].
     ///
     /// @param bootstrap whether the groups are new, with this node as their sole voter
     public CompletableFuture<Boolean> add(Set<Integer> groups, int dataGroups, boolean bootstrap) {
@@ -106,7 +106,7 @@ public final class ReplicaChanger {
                         groups, voters, added -> identityAdding(added, dataGroups, bootstrap)));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#addKeyspaceReplica].
+    /// See [io.mainstay.kernel.host.RaftGroups#addKeyspaceReplica].
     public CompletableFuture<Boolean> addKeyspace(Map<Integer, String> initialVoters) {
         InitialVoters voters =
                 initialVoters.isEmpty()
@@ -119,7 +119,7 @@ public final class ReplicaChanger {
                         _ -> factory.identity().withKeyspace()));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#removeReplicas].
+    /// See [io.mainstay.kernel.host.RaftGroups#removeReplicas].
     ///
     /// @param force whether to remove replicas that take themselves for voters, too
     public CompletableFuture<Boolean> remove(Set<Integer> groups, boolean force) {
@@ -127,7 +127,7 @@ public final class ReplicaChanger {
         return begin(new Removal(groups, force));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#isAnnounced].
+    /// See [io.mainstay.kernel.host.RaftGroups#isAnnounced].
     public boolean isAnnounced(RaftGroup replica) {
         synchronized (listeners) {
             return replica.equals(announced.get(replica.id()));

@@ -3,11 +3,11 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 
 /// Decides what happens at startup to a raft group whose snapshot cannot be loaded.
 ///
@@ -53,9 +53,9 @@ public final class SnapshotLoadPolicy {
         group.fencePermanently(LOADING, cause);
     }
 
-    /// Fails if a group's snapshot could not be loaded: a backup of the node would be incomplete.
-    public static void requireLoaded(RaftGroups groups) throws IOException {
-        for (RaftGroup hosted : groups.hosted()) {
+    /// See [io.mainstay.kernel.host.RaftGroups#requireLoaded].
+    public static void requireLoaded(List<RaftGroup> groups) throws IOException {
+        for (RaftGroup hosted : groups) {
             LocalGroup group = (LocalGroup) hosted;
             Fence fence = group.fence();
             if (fence != null && fence.activity().equals(LOADING)) {

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group.log;
 
+import io.mainstay.kernel.group.LargePayload;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.Proposal;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.proposal;
 
+import io.mainstay.kernel.group.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 
@@ -153,7 +153,16 @@ public final class ForwardedProposalHandler {
                         reject(node, frame, forwarded, rejected);
                     }
                 };
-        Proposal proposal = Proposal.forwarded(node, forwarded, payload, sendersTerm, completion);
+        Proposal proposal =
+                Proposal.forwarded(
+                        node,
+                        forwarded.number(),
+                        forwarded.commands(),
+                        forwarded.count(),
+                        forwarded.level(),
+                        payload,
+                        sendersTerm,
+                        completion);
         ProposalOutcome.Rejected rejected = queue.checkAdmission(proposal, forwarded.freeing());
         if (rejected == null) {
             queue.enqueue(proposal);

@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.proposal;
 
+import io.mainstay.kernel.group.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 

@@ -3,11 +3,11 @@ package io.mainstay.kernel.group.replica;
 import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class StateMachineSet {
     /// Whether commands and sections of other state machines are skipped.
     private final boolean ignoreOthers;
 
-    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.host.RaftGroups#limitFormatLevel].
     private IntSupplier level = () -> FormatLevel.NEWEST;
 
     public StateMachineSet(List<StateMachine<?, ?>> machines) {

@@ -6,8 +6,8 @@ import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.SteppedNode;
+import io.mainstay.kernel.host.RaftGroups;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.sealing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
@@ -15,6 +14,7 @@ import io.mainstay.kernel.group.segment.SegmentStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.recovery.ForceNewCluster;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.sim.SimDisk;
 

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.messaging.api.QueueView;

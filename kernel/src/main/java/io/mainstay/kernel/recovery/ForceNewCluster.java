@@ -1,17 +1,19 @@
-package io.mainstay.kernel.directory;
+package io.mainstay.kernel.recovery;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.engine.DirectoryUpgrade;
 import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
 import io.mainstay.kernel.group.segment.SegmentDirectory;
 import io.mainstay.kernel.group.segment.SegmentStores;

@@ -1,4 +1,4 @@
-package io.mainstay.kernel.group.log;
+package io.mainstay.kernel.group;
 
 import java.nio.ByteBuffer;
 

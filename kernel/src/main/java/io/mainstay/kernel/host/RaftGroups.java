@@ -1,7 +1,17 @@
-package io.mainstay.kernel.group;
+package io.mainstay.kernel.host;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.DiskQuorum;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.NewerFormatException;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.RaftLatencies;
+import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.engine.GroupEngine;
 import io.mainstay.kernel.group.engine.GroupLoader;
 import io.mainstay.kernel.group.engine.GroupRunner;
@@ -12,6 +22,7 @@ import io.mainstay.kernel.group.engine.QuorumLostException;
 import io.mainstay.kernel.group.engine.RaftScheduler;
 import io.mainstay.kernel.group.engine.RaftSchedulerPool;
 import io.mainstay.kernel.group.engine.ReplicaChanger;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.group.transport.PeerLink;
@@ -171,11 +182,13 @@ public final class RaftGroups implements AutoCloseable {
         return hosted.get(id).engine();
     }
 
-    List<GroupEngine> engines() {
+    /// Returns the engines of all hosted groups.
+    public List<GroupEngine> engines() {
         return hosted.all().stream().map(GroupRunner::engine).toList();
     }
 
-    void runOnDriver(int group, Runnable task) {
+    /// Runs a task on the driver thread of a group.
+    public void runOnDriver(int group, Runnable task) {
         schedulers.of(group).runOnDriver(task);
     }
 
@@ -256,9 +269,14 @@ public final class RaftGroups implements AutoCloseable {
         }
     }
 
+    /// Fails if a group's snapshot could not be loaded: a backup of the node would be incomplete.
+    public void requireLoaded() throws IOException {
+        SnapshotLoadPolicy.requireLoaded(hosted());
+    }
+
     /// Gives the data directory of a standalone node a new cluster id. Its content was restored
     /// from a backup, and clients must not mistake its offsets and revisions for later ones. See
-    /// [io.mainstay.kernel.directory.ForceNewCluster] for a node that had peers.
+    /// [io.mainstay.kernel.recovery.ForceNewCluster] for a node that had peers.
     public static void assignNewClusterId(Platform platform) throws IOException {
         NodeIdentity.read(platform.disk()).withNewClusterId(platform).write(platform.disk());
     }
@@ -307,7 +325,7 @@ public final class RaftGroups implements AutoCloseable {
         return hosted.get(id).group();
     }
 
-    /// Limits the [FormatLevel] that the groups write. The default is [FormatLevel#NEWEST].
+    /// Limits the [io.mainstay.kernel.group.FormatLevel] that the groups write. The default is [io.mainstay.kernel.group.FormatLevel#NEWEST].
     ///
     /// @param level the level that all nodes of the cluster can read; queried for each proposal
     public void limitFormatLevel(IntSupplier level) {

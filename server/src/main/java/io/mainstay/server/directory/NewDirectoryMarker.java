@@ -1,4 +1,4 @@
-package io.mainstay.server.node;
+package io.mainstay.server.directory;
 
 import io.mainstay.platform.Disk;
 
@@ -17,7 +17,7 @@ public final class NewDirectoryMarker {
         disk.syncDirectory("");
     }
 
-    static boolean exists(Disk disk) throws IOException {
+    public static boolean exists(Disk disk) throws IOException {
         return disk.exists(FILE);
     }
 }

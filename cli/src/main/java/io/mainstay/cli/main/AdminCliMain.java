@@ -1,5 +1,12 @@
-package io.mainstay.cli;
+package io.mainstay.cli.main;
 
+import io.mainstay.cli.BackupCommand;
+import io.mainstay.cli.CliErrorHandlers;
+import io.mainstay.cli.CommandTree;
+import io.mainstay.cli.CompleteNamesCommand;
+import io.mainstay.cli.StatusCommand;
+import io.mainstay.cli.TopCommand;
+import io.mainstay.cli.VersionCommand;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
@@ -12,6 +19,7 @@ import io.mainstay.cli.namespace.NamespaceCli;
 import io.mainstay.cli.namespace.TeamCli;
 import io.mainstay.cli.redis.RedisCli;
 import io.mainstay.cli.registry.RegistryCli;
+import io.mainstay.cli.rehearsal.AotTrainingRun;
 import io.mainstay.cli.rocketmq.RocketMqCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
@@ -58,7 +66,7 @@ public final class AdminCliMain {
                         .add("complete-names", CompleteNamesCommand::new)
                         .add("cluster", ClusterCli::new)
                         .add("version", VersionCommand::new)
-                        .add("rehearse", AotTrainingRun::new);
+                        .add("rehearse", () -> new AotTrainingRun(AdminCliMain::commandLine));
         MessagingCommands.addTo(tree);
         TopicAndGroupCommands.addTo(tree);
         return CliErrorHandlers.install(CoordinationCommands.addTo(tree).root());

@@ -1,7 +1,6 @@
-package io.mainstay.kernel.group.proposal;
+package io.mainstay.kernel.group;
 
 import io.mainstay.common.memory.MemoryPool;
-import io.mainstay.kernel.group.Proposal;
 
 import java.util.LinkedHashSet;
 import java.util.List;

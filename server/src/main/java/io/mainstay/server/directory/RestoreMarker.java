@@ -1,4 +1,4 @@
-package io.mainstay.server.node;
+package io.mainstay.server.directory;
 
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.platform.Disk;
@@ -24,7 +24,8 @@ public final class RestoreMarker {
     }
 
     /// Notifies the started domains if the marker exists, and deletes it.
-    static void complete(Disk disk, List<Domain> domains) throws IOException, InterruptedException {
+    public static void complete(Disk disk, List<Domain> domains)
+            throws IOException, InterruptedException {
         if (!disk.exists(FILE)) {
             return;
         }

@@ -1,4 +1,4 @@
-package io.mainstay.server.command;
+package io.mainstay.server.node;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,12 @@
-package io.mainstay.kernel.directory;
+package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.LogEntryCodec;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
-import io.mainstay.kernel.group.engine.GroupStorage;
-import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.log.BatchRef;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.journal.Journal;
@@ -108,7 +107,8 @@ public final class DirectoryUpgrade {
 
     /// Restores the group's snapshot into `machines`, applies its log, and returns the timestamp of
     /// the last entry. The whole log of a sole voter counts as committed. Skips large commands.
-    static long replayInto(Journal journal, GroupStorage old, List<StateMachine<?, ?>> machines)
+    public static long replayInto(
+            Journal journal, GroupStorage old, List<StateMachine<?, ?>> machines)
             throws IOException {
         if (machines.isEmpty() || (old.snapshots().latest().isEmpty() && old.log().isEmpty())) {
             return 0;

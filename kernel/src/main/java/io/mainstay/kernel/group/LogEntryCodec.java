@@ -1,7 +1,4 @@
-package io.mainstay.kernel.group.log;
-
-import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.LargeCommands;
+package io.mainstay.kernel.group;
 
 import java.nio.ByteBuffer;
 

@@ -1,4 +1,4 @@
-package io.mainstay.server.node;
+package io.mainstay.server.directory;
 
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.FormatLevel;
@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
 
 /// Raises the data directory's format once the cluster has format level 6. Release 0.3.0 would
 /// otherwise start on it, and stall at the first entry of that level. Thread-safe.
-final class DirectoryFormatMarker implements AutoCloseable {
+public final class DirectoryFormatMarker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryFormatMarker.class);
 
@@ -26,20 +26,20 @@ final class DirectoryFormatMarker implements AutoCloseable {
 
     private boolean isDone;
 
-    DirectoryFormatMarker(Platform platform, IntSupplier level) {
+    public DirectoryFormatMarker(Platform platform, IntSupplier level) {
         this.platform = platform;
         this.level = level;
     }
 
     /// Marks the directory of a node that starts at that level. Blocks.
-    synchronized void markIfDue() {
+    public synchronized void markIfDue() {
         if (takeDue()) {
             mark();
         }
     }
 
     /// Marks the directory after an upgrade is finalized. Does not block.
-    synchronized void tick() {
+    public synchronized void tick() {
         if (takeDue()) {
             writer = platform.threads().start("mainstay-format", this::mark);
         }

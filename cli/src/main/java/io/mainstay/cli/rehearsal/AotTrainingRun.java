@@ -1,11 +1,11 @@
-package io.mainstay.cli;
+package io.mainstay.cli.rehearsal;
 
-import io.mainstay.cli.rehearsal.AmqpTrainingClient;
-import io.mainstay.cli.rehearsal.KafkaTrainingClient;
-import io.mainstay.cli.rehearsal.ZooKeeperTrainingClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 
 /// Runs common commands and client traffic against a temporary node, so that the JVM can record the
 /// AOT caches of the CLI and the server. Used by the build and hidden from the help.
@@ -24,7 +25,7 @@ import java.util.concurrent.Callable;
         name = "rehearse",
         hidden = true,
         description = "Runs common commands once to train the AOT cache.")
-final class AotTrainingRun implements Callable<Integer> {
+public final class AotTrainingRun implements Callable<Integer> {
 
     private static final String TOPIC = "rehearsal";
 
@@ -62,6 +63,12 @@ final class AotTrainingRun implements Callable<Integer> {
     private @Nullable Path addresses;
 
     private final PrintWriter discard = new PrintWriter(Writer.nullWriter());
+    private final Function<String[], CommandLine> commandLines;
+
+    /// @param commandLines builds the program's command line for the given arguments
+    public AotTrainingRun(Function<String[], CommandLine> commandLines) {
+        this.commandLines = commandLines;
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -88,6 +95,6 @@ final class AotTrainingRun implements Callable<Integer> {
     }
 
     private void run(String... arguments) {
-        AdminCliMain.commandLine(arguments).setOut(discard).setErr(discard).execute(arguments);
+        commandLines.apply(arguments).setOut(discard).setErr(discard).execute(arguments);
     }
 }
