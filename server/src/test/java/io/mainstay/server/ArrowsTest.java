@@ -70,9 +70,13 @@ class ArrowsTest {
                                     + " org.apache.kafka.raft.RaftClient<?> client;"
                                     + " planted.head.mail.Mail other;"),
                     Map.entry("head.mail.Mail", "planted.head.soap.Soap other;"),
+                    Map.entry("cli.Client", "planted.cli.queue.ListQueues command;"),
+                    Map.entry("cli.queue.ListQueues", "planted.cli.Client client;"),
+                    Map.entry("server.node.Node", "planted.server.Main main;"),
                     Map.entry(
                             "server.Main",
-                            "org.apache.kafka.raft.RaftClient<?> client;"
+                            "planted.server.node.Node node;"
+                                    + " org.apache.kafka.raft.RaftClient<?> client;"
                                     + " io.opentelemetry.api.trace.Span span;"
                                     + " java.io.ObjectInputStream in;"));
 

@@ -12,6 +12,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 import org.jspecify.annotations.NullMarked;
 
@@ -104,6 +106,7 @@ final class DependencyRules {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
         layers(rules);
         raftGroups(rules);
+        cycles(rules);
         domains(rules);
         heads(rules);
         rules.put(
@@ -118,14 +121,17 @@ final class DependencyRules {
                 "domains use only the API of raft groups",
                 noneOf(
                         inADomain(),
-                        List.of(root + ".kernel.group.*..", root + ".kernel.directory..")));
+                        List.of(
+                                root + ".kernel.group.*..",
+                                root + ".kernel.directory..",
+                                root + ".kernel.recovery..")));
         DescribedPredicate<JavaClass> kafka = resideInAPackage("org.apache.kafka..");
         rules.put(
-                "only kernel.group and kernel.directory see the raft engine",
+                "only kernel.group and kernel.recovery see the raft engine",
                 noClasses()
                         .that(
                                 not(in(root + ".kernel.group.."))
-                                        .and(not(in(root + ".kernel.directory.."))))
+                                        .and(not(in(root + ".kernel.recovery.."))))
                         .should()
                         .dependOnClassesThat(in("org.apache.kafka.raft..")));
         rules.put(
@@ -134,6 +140,8 @@ final class DependencyRules {
                         .that(
                                 not(in(root + ".kernel.group.."))
                                         .and(not(in(root + ".kernel.directory..")))
+                                        .and(not(in(root + ".kernel.host..")))
+                                        .and(not(in(root + ".kernel.recovery..")))
                                         .and(not(in(root + ".topics.batch..")))
                                         .and(not(in(root + ".topics.coordinator..")))
                                         .and(not(in(root + ".topics.compact..")))
@@ -193,16 +201,37 @@ final class DependencyRules {
         rules.put("common knows the JDK only", noneOf(in(root + ".common.."), above));
     }
 
-    /// The package `kernel.group` is exempt from these rules: its subpackages use its types, and
-    /// `RaftGroups` assembles them.
     private void raftGroups(Map<String, ArchRule> rules) {
         String engine = root + ".kernel.group.engine..";
         rules.put(
                 "the other parts of a raft group do not depend on its engine",
-                noneOf(in(root + ".kernel.group.*..").and(not(in(engine))), List.of(engine)));
-        rules.put(
-                "the parts of a raft group form no cycle",
-                slices().matching(root + ".kernel.group.(*)..").should().beFreeOfCycles());
+                noneOf(in(root + ".kernel.group..").and(not(in(engine))), List.of(engine)));
+    }
+
+    private void cycles(Map<String, ArchRule> rules) {
+        for (String module : List.of("kernel", "server", "cli")) {
+            rules.put(
+                    "the packages of " + module + " form no cycle",
+                    slices().assignedFrom(new EveryPackage(root + "." + module))
+                            .should()
+                            .beFreeOfCycles());
+        }
+    }
+
+    /// Makes a slice of `top` and of each package below it. A pattern would leave out `top`.
+    private record EveryPackage(String top) implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String name = type.getPackageName();
+            return name.equals(top) || name.startsWith(top + ".")
+                    ? SliceIdentifier.of(name)
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "the packages of " + top;
+        }
     }
 
     private void domains(Map<String, ArchRule> rules) {
