@@ -25,7 +25,8 @@ import java.util.zip.CRC32C;
 /// format. A wiped directory gets a new identity.
 ///
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
-///     [io.mainstay.kernel.group.engine.DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one.
+///     [io.mainstay.kernel.group.engine.DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`,
+///     and is written only if there is one.
 ///     5 is either of them, in a directory with sealed segments. 6 is any of them, in a cluster at format level 6
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures

@@ -192,7 +192,8 @@ public interface RaftGroup {
     /// release or a backup.
     boolean isPermanentlyFenced();
 
-    /// Whether this replica was [removed][io.mainstay.kernel.host.RaftGroups#removeReplicas] from the node. It is then
+    /// Whether this replica was [removed][io.mainstay.kernel.host.RaftGroups#removeReplicas] from
+    /// the node. It is then
     /// permanently fenced. A later replica of the same group is another object.
     default boolean isRemoved() {
         return false;

@@ -325,7 +325,8 @@ public final class RaftGroups implements AutoCloseable {
         return hosted.get(id).group();
     }
 
-    /// Limits the [io.mainstay.kernel.group.FormatLevel] that the groups write. The default is [io.mainstay.kernel.group.FormatLevel#NEWEST].
+    /// Limits the [io.mainstay.kernel.group.FormatLevel] that the groups write. The default is the
+    /// newest.
     ///
     /// @param level the level that all nodes of the cluster can read; queried for each proposal
     public void limitFormatLevel(IntSupplier level) {

@@ -44,7 +44,7 @@ public final class ClusterAdminService implements ClusterAdmin {
     private final boolean loopback;
     private final ClusterStatusCollector collector;
     private final GroupDirectory directory;
-    private final PlacementService balancer;
+    private final ReplicaMovers movers;
     private final NodeRemovalHandler removals;
     private final NodeReplacementHandler replacements;
     private final LeaderRebalanceHandler rebalances;
@@ -61,7 +61,8 @@ public final class ClusterAdminService implements ClusterAdmin {
             boolean loopback,
             GroupContents contents,
             GroupDirectory directory,
-            PlacementService balancer) {
+            PlacementService balancer,
+            ReplicaMovers movers) {
         this.placement = placement;
         this.cluster = cluster;
         this.groups = groups;
@@ -69,11 +70,11 @@ public final class ClusterAdminService implements ClusterAdmin {
         this.loopback = loopback;
         this.collector = collector;
         this.directory = directory;
-        this.balancer = balancer;
+        this.movers = movers;
         this.removals = new NodeRemovalHandler(cluster, collector, contents, groups.nodeId());
         this.replacements = new NodeReplacementHandler(cluster, collector, contents);
         this.rebalances = new LeaderRebalanceHandler(cluster, collector, balancer);
-        this.replicaMoves = new ReplicaMoveHandler(cluster, collector, balancer);
+        this.replicaMoves = new ReplicaMoveHandler(collector, movers);
     }
 
     @Override
@@ -83,7 +84,7 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     private ClusterJson overview(ClusterStatusSnapshot now) {
         return new ClusterOverview(now, cluster.members().byNode(), directory)
-                .toJson(groups.clusterId(), placement.placement().level(), balancer.isBalanced());
+                .toJson(groups.clusterId(), placement.placement().level(), movers.of(now));
     }
 
     @Override

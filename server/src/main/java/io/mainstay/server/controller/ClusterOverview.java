@@ -26,25 +26,22 @@ import java.util.TreeMap;
 record ClusterOverview(
         ClusterStatusSnapshot now, Map<Integer, ClusterMember> members, GroupDirectory directory) {
 
-    /// @param isPlanComplete whether the controller has nothing left to assign
-    ClusterJson toJson(String clusterId, int formatLevel, boolean isPlanComplete) {
+    ClusterJson toJson(String clusterId, int formatLevel, ReplicaMover mover) {
         Map<Integer, String> zones = new TreeMap<>();
         members.forEach((node, member) -> zones.put(node, member.zone()));
         Collection<RaftGroupReport> groups = now.groups().values();
         GroupMoves groupMoves = new GroupMoves(now, directory.nodes());
         List<GroupMoveJson> moves = groupMoves.list();
-        ReplicaMoveProgress requested = ReplicaMoveProgress.of(now, members.values());
+        ReplicaMover.RequestedMove requested = mover.requestedMove(now);
         String moving =
                 (groupMoves.summarize(moves)
                                 + " "
-                                + (requested == null ? "" : requested.describe()))
+                                + (requested == null ? "" : requested.progress()))
                         .strip();
         boolean isBalanced =
                 moving.isEmpty()
                         && members.values().stream().noneMatch(ClusterMember::isLeaving)
-                        && (!now.isPlacedPerGroup()
-                                || isPlanComplete
-                                        && groups.stream().allMatch(this::hasPreferredLeader));
+                        && mover.isSettled(now);
         return new ClusterJson(
                 clusterId,
                 now.state().name(),
@@ -59,11 +56,6 @@ record ClusterOverview(
                 moves,
                 now.names().keySet().stream().map(this::describeNode).toList(),
                 groups.stream().map(this::describeGroup).toList());
-    }
-
-    private boolean hasPreferredLeader(RaftGroupReport group) {
-        DataGroup wanted = now.intent().get(group.id());
-        return wanted == null || wanted.leader() < 0 || wanted.leader() == now.leader(group);
     }
 
     private ClusterGroupJson describeGroup(RaftGroupReport group) {

@@ -7,6 +7,7 @@ import io.mainstay.server.health.RaftGroupReport;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /// The placement of the data replicas in one status snapshot. *Data replicas* are a node's replicas
 /// of the raft groups that hold durable queues, topics and transactions.
@@ -33,6 +34,18 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
                 .filter(node -> node != source)
                 .filter(this::mayHost)
                 .toList();
+    }
+
+    /// Returns the first node that still has replicas that the operator has asked to move.
+    Optional<Integer> findSource(Collection<ClusterMember> members) {
+        return members.stream()
+                .filter(
+                        member ->
+                                member.replicaPreference()
+                                        == ClusterMember.ReplicaPreference.ELSEWHERE)
+                .map(ClusterMember::node)
+                .filter(snapshot::hasDataReplicas)
+                .findFirst();
     }
 
     boolean mayHost(int node) {

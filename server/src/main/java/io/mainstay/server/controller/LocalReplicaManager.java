@@ -29,9 +29,8 @@ import java.util.stream.Collectors;
 /// when the operator has moved them and the other nodes have them all. The node keeps running; only
 /// the listeners that need the replicas open and close. Confined to one thread.
 ///
-/// This holds below format level 5. From then on the placement controller decides group by group,
-/// and this class only opens the listeners.
-public final class LocalReplicaManager {
+/// A part of [WholeNodeMover].
+final class LocalReplicaManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);
 
@@ -48,26 +47,15 @@ public final class LocalReplicaManager {
     /// How long one tick waits for new replicas to catch up.
     private static final Duration CATCH_UP_WAIT = Duration.ofMillis(500);
 
-    /// The listeners that read the local data replicas: Kafka, dtm and Seata.
-    public interface DataListeners {
-        boolean areOpen();
-
-        /// Opens those that are not open yet.
-        void open() throws IOException;
-
-        void close();
-    }
-
     private final ClusterManager cluster;
     private final RaftGroups groups;
     private final PlacementMachine placement;
     private final boolean acceptsReplicas;
     private final DataListeners listeners;
     private int ticksMissing;
-    private String loggedFailure = "";
 
     /// @param acceptsReplicas whether this node may host data replicas
-    public LocalReplicaManager(
+    LocalReplicaManager(
             ClusterManager cluster,
             RaftGroups groups,
             PlacementMachine placement,
@@ -81,18 +69,33 @@ public final class LocalReplicaManager {
     }
 
     /// Whether nodes acquire and release all data replicas together at the cluster's format level.
-    public static boolean isResponsible(Placement placement) {
-        return ReplacementReconciler.supportsReplicaMoves(placement)
-                && placement.level() < FormatLevel.V0_3;
+    /// Below [FormatLevel#AUTHORITIES] a node may run a release that cannot move them.
+    private static boolean isResponsible(Placement placement) {
+        return placement.level() >= FormatLevel.AUTHORITIES && placement.level() < FormatLevel.V0_3;
+    }
+
+    /// Acquires the replicas on a starting node that is among the first three that accept them.
+    static void acquireAtStart(
+            ClusterManager cluster, RaftGroups groups, PlacementMachine placement)
+            throws IOException {
+        if (groups.hosted(GroupKind.DATA).isEmpty()
+                && isResponsible(placement.placement())
+                && cluster.isAmongFirstDataNodes(VoterPlan.REPLICAS)) {
+            LOG.info("Acquiring data replicas on this node");
+            addAll(groups, placement);
+        }
+    }
+
+    boolean hasReplicas() {
+        return !groups.hosted(GroupKind.DATA).isEmpty();
     }
 
     /// Whether a change may be needed. Only then is it worth querying the other nodes.
     boolean mayNeedChange() {
         Collection<ClusterMember> members = cluster.members().byNode().values();
-        boolean hasReplicas = !groups.hosted(GroupKind.DATA).isEmpty();
         return members.size() > 1
                 && isResponsible(placement.placement())
-                && (hasReplicas ? isReleaseRequested(members, groups.nodeId()) : acceptsReplicas);
+                && (hasReplicas() ? isReleaseRequested(members, groups.nodeId()) : acceptsReplicas);
     }
 
     private static boolean isReleaseRequested(Collection<ClusterMember> members, int node) {
@@ -106,7 +109,7 @@ public final class LocalReplicaManager {
         if (!now.canStop(self) || !isResponsible(placement.placement())) {
             return;
         }
-        if (!groups.hosted(GroupKind.DATA).isEmpty()) {
+        if (hasReplicas()) {
             if (new DataReplicaPlacement(now).canRelease(self)) {
                 releaseReplicas();
             }
@@ -197,7 +200,7 @@ public final class LocalReplicaManager {
     }
 
     /// Adds a replica of every data group to this node, and waits until they run.
-    public static void addAll(RaftGroups groups, PlacementMachine placement) throws IOException {
+    private static void addAll(RaftGroups groups, PlacementMachine placement) throws IOException {
         int count = placement.placement().queues().groups();
         await(groups.addReplicas(Set.copyOf(GroupKind.DATA.ids(count)), count));
     }
@@ -245,12 +248,8 @@ public final class LocalReplicaManager {
     /// Opens the listeners once newly acquired replicas have caught up, or a release was cancelled.
     /// Called in every tick.
     void openListenersIfReady() {
-        if (!listeners.areOpen() && placement.placement().level() >= FormatLevel.V0_3) {
-            openListeners();
-            return;
-        }
         if (listeners.areOpen()
-                || groups.hosted(GroupKind.DATA).isEmpty()
+                || !hasReplicas()
                 || (isReleaseRequested(cluster.members().byNode().values(), groups.nodeId())
                         && isOnlyObserving())) {
             return;
@@ -267,20 +266,6 @@ public final class LocalReplicaManager {
             Thread.currentThread().interrupt();
             return;
         }
-        openListeners();
-    }
-
-    private void openListeners() {
-        try {
-            listeners.open();
-            loggedFailure = "";
-        } catch (IOException e) {
-            if (!loggedFailure.equals(e.toString())) {
-                loggedFailure = e.toString();
-                LOG.error(
-                        "Cannot open a listener for the data replicas of this node; retrying: {}",
-                        e.getMessage());
-            }
-        }
+        listeners.open();
     }
 }

@@ -3,9 +3,7 @@ package io.mainstay.server.controller;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.ClusterMembers;
-import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.VoterPlan;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.server.health.ClusterStatusCollector;
@@ -23,8 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Completes node replacements: removes a replaced node once nothing depends on it. [VoterPlan]
-/// chooses the voters, and [LocalReplicaManager] decides whether this node hosts data replicas.
-/// Confined to one thread.
+/// chooses the voters, and the [ReplicaMover] moves the data replicas. Confined to one thread.
 public final class ReplacementReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementReconciler.class);
@@ -41,29 +38,19 @@ public final class ReplacementReconciler {
     private final RaftGroups groups;
     private final ClusterStatusCollector collector;
     private final GroupContents contents;
-    private final LocalReplicaManager localReplicas;
 
     public ReplacementReconciler(
             ClusterManager cluster,
             RaftGroups groups,
             ClusterStatusCollector collector,
-            GroupContents contents,
-            LocalReplicaManager localReplicas) {
+            GroupContents contents) {
         this.cluster = cluster;
         this.groups = groups;
         this.collector = collector;
         this.contents = contents;
-        this.localReplicas = localReplicas;
-    }
-
-    /// Whether all nodes run a release that can move data replicas, and none can be downgraded to
-    /// an earlier one.
-    public static boolean supportsReplicaMoves(Placement placement) {
-        return placement.level() >= FormatLevel.AUTHORITIES;
     }
 
     public void tick() {
-        localReplicas.openListenersIfReady();
         ClusterMembers members = cluster.members();
         List<ClusterMember> leaving =
                 members.byNode().values().stream().filter(ClusterMember::isLeaving).toList();
@@ -73,18 +60,10 @@ public final class ReplacementReconciler {
                         && VoterPlan.enoughNodesRemain(members.byNode().values());
         if (!mayRemove) {
             ticksDown.clear();
-        }
-        boolean replicasMayChange = localReplicas.mayNeedChange();
-        if (!mayRemove && !replicasMayChange) {
             return;
         }
         ClusterStatusSnapshot now = collector.collect().join();
-        if (mayRemove) {
-            leaving.forEach(member -> removeIfUnneeded(now, member));
-        }
-        if (replicasMayChange) {
-            localReplicas.reconcile(now);
-        }
+        leaving.forEach(member -> removeIfUnneeded(now, member));
     }
 
     /// Whether a raft group depends on the node, or might.

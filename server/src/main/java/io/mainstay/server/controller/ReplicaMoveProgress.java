@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Comparator;
 
-/// The progress of an operator-requested move of data replicas from one node to another. *Data
-/// replicas* are a node's replicas of the raft groups that hold durable queues, topics and
-/// transactions.
+/// The progress of a move that the operator has requested from [WholeNodeMover].
 ///
 /// @param from the source, which keeps its replicas until the other nodes have them all
 /// @param to the target; 0 if there is none yet
@@ -20,18 +18,10 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
     /// @return null if no move is in progress
     static @Nullable ReplicaMoveProgress of(
             ClusterStatusSnapshot now, Collection<ClusterMember> members) {
-        return members.stream()
-                .filter(member -> isSource(now, member))
-                .map(ClusterMember::node)
-                .findFirst()
+        return new DataReplicaPlacement(now)
+                .findSource(members)
                 .map(from -> new ReplicaMoveProgress(now, from, findTarget(now, members)))
                 .orElse(null);
-    }
-
-    /// Whether the node's replicas are being moved to other nodes.
-    private static boolean isSource(ClusterStatusSnapshot now, ClusterMember member) {
-        return member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE
-                && now.hasDataReplicas(member.node());
     }
 
     /// Finds the node that still lacks replicas. The `WANTED` flag alone is not enough, because the
@@ -70,14 +60,7 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
     /// Describes the progress, and what the operator can do if the move is stalled.
     String describe() {
         String source = snapshot.name(from);
-        String undo =
-                "To cancel the move: mainstay cluster move-replicas %s --undo"
-                        .formatted(ClusterStatusSnapshot.commandLineName(snapshot.names(), from));
-        if (snapshot.isPlacedPerGroup()) {
-            return "Replicas left to move off %s: %d. %s"
-                    .formatted(
-                            source, new DataReplicaPlacement(snapshot).voterGroupCount(from), undo);
-        }
+        String undo = "To cancel the move: " + ReplicaMovePlan.undoCommand(snapshot, from);
         if (isTransferComplete()) {
             return "Other nodes have all replicas of %s, which releases its own%s."
                     .formatted(source, isReachable(from) ? "" : " when it is back");

@@ -5,7 +5,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.controller.DataListeners;
 import io.mainstay.server.directory.NewDirectoryMarker;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /// Starts a node's heads (protocol listeners) and lists their endpoints. Below format level 5, the
 /// heads that need data replicas open and close when the node gains and loses those. Thread-safe.
-final class HeadManager implements LocalReplicaManager.DataListeners {
+final class HeadManager implements DataListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
 
@@ -42,6 +42,7 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
     private @Nullable HeadContext context;
 
     private final List<Consumer<Map<String, String>>> watchers = new ArrayList<>();
+    private String loggedFailure = "";
 
     /// Starts the enabled heads, one after the other.
     ///
@@ -124,7 +125,7 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
 
     /// A head that fails to start does not keep the others from starting.
     @Override
-    public synchronized void open() throws IOException {
+    public synchronized void open() {
         HeadContext started = context;
         if (started == null) {
             return;
@@ -144,9 +145,12 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
             }
         }
         watchers.forEach(watcher -> watcher.accept(addresses()));
-        if (failure != null) {
-            throw failure;
+        if (failure != null && !failure.toString().equals(loggedFailure)) {
+            LOG.error(
+                    "Cannot open a listener for the data replicas of this node; retrying: {}",
+                    failure.getMessage());
         }
+        loggedFailure = failure == null ? "" : failure.toString();
     }
 
     @Override

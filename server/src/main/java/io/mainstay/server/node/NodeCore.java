@@ -49,7 +49,7 @@ import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.controller.ReplicaMovers;
 import io.mainstay.server.directory.DirectoryFormatMarker;
 import io.mainstay.server.directory.NewDirectoryMarker;
 import io.mainstay.server.directory.RestoreMarker;
@@ -91,9 +91,6 @@ public record NodeCore(
         ClusterManager cluster,
         CloseableStack parts)
         implements MonitoredNode, AutoCloseable {
-
-    /// The number of nodes that host data replicas.
-    private static final int DATA_REPLICAS = 3;
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(NodeCore.class);
@@ -319,12 +316,8 @@ public record NodeCore(
             raiseFormatLevel(groups.meta(), placement);
         }
         groups.limitFormatLevel(() -> placement.placement().level());
-        if (config.values().isOn("cluster.replicas")
-                && groups.hosted(GroupKind.DATA).isEmpty()
-                && LocalReplicaManager.isResponsible(placement.placement())
-                && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
-            LOG.info("Acquiring data replicas on this node");
-            LocalReplicaManager.addAll(groups, placement);
+        if (config.values().isOn("cluster.replicas")) {
+            ReplicaMovers.acquireInitialReplicas(cluster, groups, placement);
         }
         services.register(ClusterManager.class, cluster);
         services.register(PlacementMachine.class, placement);

@@ -33,7 +33,6 @@ import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -52,8 +51,8 @@ import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.FaultConfirmations;
-import io.mainstay.server.controller.LocalReplicaManager;
 import io.mainstay.server.controller.ReplacementReconciler;
+import io.mainstay.server.controller.ReplicaMovers;
 import io.mainstay.server.health.ClockSkewMonitor;
 import io.mainstay.server.health.ClusterFindings;
 import io.mainstay.server.health.ClusterStatusCollector;
@@ -301,7 +300,16 @@ public final class ServerNode implements StartedNode {
                         memory,
                         core.platform().clock());
         services.register(PublishAlarm.class, alarm);
-        startController(config, core, collector);
+        ReplicaMovers movers =
+                new ReplicaMovers(
+                        core.cluster(),
+                        core.groups(),
+                        services.get(PlacementMachine.class),
+                        services.get(PlacementService.class),
+                        collector,
+                        config.values().isOn("cluster.replicas"),
+                        heads);
+        startController(config, core, collector, movers);
         services.register(
                 NodeStatus.class,
                 new NodeStatusProvider(
@@ -347,8 +355,7 @@ public final class ServerNode implements StartedNode {
                         heads::endpoints,
                         metrics,
                         parts::add),
-                services.get(PlacementMachine.class).placement().level() >= FormatLevel.V0_3
-                        || !core.groups().hosted(GroupKind.DATA).isEmpty(),
+                movers.servesData(),
                 parts);
         vitals.onStarted();
     }
@@ -398,7 +405,10 @@ public final class ServerNode implements StartedNode {
 
     /// Sets up the cluster operations of the admin API, and the reconciler that carries them out.
     private void startController(
-            NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
+            NodeConfig config,
+            NodeCore core,
+            ClusterStatusCollector collector,
+            ReplicaMovers movers) {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
         GroupContents contents = GroupContents.of(services);
@@ -419,26 +429,19 @@ public final class ServerNode implements StartedNode {
                         !config.isExposed(),
                         contents,
                         services.get(GroupDirectory.class),
-                        services.get(PlacementService.class)));
+                        services.get(PlacementService.class),
+                        movers));
         ReplacementReconciler replacements =
-                new ReplacementReconciler(
-                        core.cluster(),
-                        core.groups(),
-                        collector,
-                        contents,
-                        new LocalReplicaManager(
-                                core.cluster(),
-                                core.groups(),
-                                placement,
-                                config.values().isOn("cluster.replicas"),
-                                heads));
+                new ReplacementReconciler(core.cluster(), core.groups(), collector, contents);
+        Runnable tick =
+                () -> {
+                    movers.tick();
+                    replacements.tick();
+                };
         parts.add(
                 core.platform()
                         .threads()
-                        .every(
-                                "mainstay-replacements",
-                                ReplacementReconciler.TICK_INTERVAL,
-                                replacements::tick));
+                        .every("mainstay-replacements", ReplacementReconciler.TICK_INTERVAL, tick));
     }
 
     /// Starts scheduled backups if they are configured. Returns a supplier of the last failure

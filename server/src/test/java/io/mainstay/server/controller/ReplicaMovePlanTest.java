@@ -64,7 +64,7 @@ class ReplicaMovePlanTest {
     }
 
     private List<String> moves(ClusterStatusSnapshot now) {
-        ReplicaMovePlan plan = ReplicaMovePlan.best(now, members);
+        ReplicaMovePlan plan = WholeNodePlanner.best(now, members);
         assertThat(plan.problem()).isEmpty();
         return plan.moves().stream().map(move -> move.from() + " to " + move.to()).toList();
     }
@@ -108,12 +108,12 @@ class ReplicaMovePlanTest {
 
     @Test
     void nothingMovesWhileAReplicaIsMissingOrMoving() {
-        assertThat(ReplicaMovePlan.best(snapshot(3, 1, 2, 3), members).problem())
+        assertThat(WholeNodePlanner.best(snapshot(3, 1, 2, 3), members).problem())
                 .contains("n3 is unreachable");
         member(1, "", Map.of("copies", "elsewhere"));
-        assertThat(ReplicaMovePlan.best(snapshot(0, 1, 2, 3), members).problem())
+        assertThat(WholeNodePlanner.best(snapshot(0, 1, 2, 3), members).problem())
                 .contains("n1 are waiting to move", "mainstay cluster move-replicas n1 --undo");
-        assertThat(ReplicaMovePlan.of(snapshot(0, 2, 3, 4), members, 2, 1).problem())
+        assertThat(WholeNodePlanner.of(snapshot(0, 2, 3, 4), members, 2, 1).problem())
                 .as("that is over")
                 .isEmpty();
     }
@@ -121,14 +121,14 @@ class ReplicaMovePlanTest {
     @Test
     void requestedMoveIsValidated() {
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3);
-        assertThat(ReplicaMovePlan.of(now, members, 1, 4).moves()).hasSize(1);
-        assertThat(ReplicaMovePlan.of(now, members, 4, 5).problem())
+        assertThat(WholeNodePlanner.of(now, members, 1, 4).moves()).hasSize(1);
+        assertThat(WholeNodePlanner.of(now, members, 4, 5).problem())
                 .contains("has no data replicas");
-        assertThat(ReplicaMovePlan.of(now, members, 1, 2).problem()).contains("already");
+        assertThat(WholeNodePlanner.of(now, members, 1, 2).problem()).contains("already");
         setCapacity(4, 11, 0);
-        assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).contains("too small");
+        assertThat(WholeNodePlanner.of(now, members, 1, 4).problem()).contains("too small");
         capacities.put(4, NodeCapacity.UNKNOWN);
-        assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).contains("cluster.replicas");
+        assertThat(WholeNodePlanner.of(now, members, 1, 4).problem()).contains("cluster.replicas");
     }
 
     @Test
@@ -153,8 +153,8 @@ class ReplicaMovePlanTest {
         Set<Impairment> low = Set.of(Impairment.DISK_LOW);
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3).with(Set.of(), Map.of(1, low, 5, low));
 
-        assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).isEmpty();
-        assertThat(ReplicaMovePlan.of(now, members, 1, 5).problem())
+        assertThat(WholeNodePlanner.of(now, members, 1, 4).problem()).isEmpty();
+        assertThat(WholeNodePlanner.of(now, members, 1, 5).problem())
                 .isEqualTo("n5 is low on disk.");
     }
 
