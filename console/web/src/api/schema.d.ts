@@ -694,7 +694,7 @@ export interface GroupMove {
    */
   from: number[];
   /**
-   * The nodes whose new replica is not a voter yet.
+   * The nodes whose new replica is not a voter yet. In the phase `demoting`, all nodes that keep a replica.
    */
   to: number[];
   /**

@@ -43,8 +43,11 @@ record GroupMoves(ClusterStatusSnapshot now, Map<Integer, HostReport> hosts) {
     }
 
     private GroupMoveJson describe(RaftGroupReport group, DataGroup wanted, List<Integer> from) {
-        List<Integer> to =
+        List<Integer> futureVoters =
                 wanted.replicas().stream().filter(node -> !group.voters().contains(node)).toList();
+        // Once the new replicas vote, nothing records which of the wanted ones they are.
+        List<Integer> to =
+                wanted.moving() && futureVoters.isEmpty() ? wanted.replicas() : futureVoters;
         ReplicaReport leader = replica(group.leader(), group.id());
         int percent =
                 wanted.catchingUp().stream()
@@ -55,7 +58,7 @@ record GroupMoves(ClusterStatusSnapshot now, Map<Integer, HostReport> hosts) {
                 group.name(),
                 from,
                 to,
-                phase(wanted, to),
+                phase(wanted, futureVoters),
                 leader == null ? 0 : leader.bytes(),
                 percent);
     }

@@ -151,6 +151,37 @@ class PerGroupPlansTest {
     }
 
     @Test
+    void moveThatIsStalledInDemotingNamesItsTarget() {
+        moveOnlyReplicaToNodeTwo(List.of());
+        GroupMoves moves = new GroupMoves(without(2), Map.of());
+
+        assertThat(moves.list())
+                .containsExactly(
+                        new GroupMoveJson("3", List.of(6), List.of(2), "demoting", 0, 100));
+        assertThat(moves.summarize(moves.list())).endsWith("Unreachable targets: n2.");
+    }
+
+    @Test
+    void moveInDemotingNamesAllNodesThatKeepAReplica() {
+        intent.put(
+                1,
+                new DataGroup(
+                        1,
+                        3,
+                        DataGroup.State.ACTIVE,
+                        1,
+                        List.of(1, 2, 4),
+                        List.of(),
+                        List.of(3),
+                        true,
+                        1));
+
+        assertThat(new GroupMoves(without(), Map.of()).list())
+                .containsExactly(
+                        new GroupMoveJson("1", List.of(3), List.of(1, 2, 4), "demoting", 0, 100));
+    }
+
+    @Test
     void movingOnlyReplicaDependsOnBothVoters() {
         moveOnlyReplicaToNodeTwo(List.of());
         assertThat(without().state()).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);

@@ -4669,7 +4669,7 @@ components:
       properties:
         group: { type: string }
         from: { type: array, items: { type: integer }, description: The nodes from which the replica is removed. }
-        to: { type: array, items: { type: integer }, description: The nodes whose new replica is not a voter yet. }
+        to: { type: array, items: { type: integer }, description: "The nodes whose new replica is not a voter yet. In the phase `demoting`, all nodes that keep a replica." }
         phase: { enum: [copying, promoting, demoting, deleting], description: "The new replica copies the data and becomes a voter. Then the old one stops voting and is deleted." }
         bytes: { type: integer, description: The size of one replica. }
         percent: { type: integer, description: An estimate of how much the slowest new replica has copied. }
