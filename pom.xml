@@ -20,6 +20,8 @@
        only against its dependencies. -->
   <modules>
     <module>common</module>
+    <module>codegen</module>
+    <module>codegen/formats</module>
     <module>platform</module>
     <module>lua</module>
     <module>kernel</module>
@@ -294,6 +296,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-codegen</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

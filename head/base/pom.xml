@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.mainstay</groupId>
-    <artifactId>mainstay</artifactId>
+    <artifactId>mainstay-formats</artifactId>
     <version>0.4.0</version>
-    <relativePath>../..</relativePath>
+    <relativePath>../../codegen/formats</relativePath>
   </parent>
   <artifactId>mainstay-head-base</artifactId>
   <name>Mainstay: shared code of the heads</name>

@@ -4,6 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 /// Reads the output of [FieldWriter]. Lengths are validated against the remaining bytes. Malformed
 /// input fails a [Check], because Mainstay wrote it.
@@ -68,6 +72,34 @@ public class FieldReader {
         return (int) count;
     }
 
+    /// Returns the next byte without consuming it.
+    public byte peek() {
+        load(1);
+        Check.that(buffer.hasRemaining(), "truncated input: a field is missing");
+        return buffer.get(buffer.position());
+    }
+
+    /// Reads a count and that many elements, as an immutable list.
+    public <T> List<T> list(Supplier<T> element) {
+        List<T> elements = new ArrayList<>();
+        for (int left = count(1); left > 0; left--) {
+            elements.add(element.get());
+        }
+        return List.copyOf(elements);
+    }
+
+    public long[] numbers() {
+        long[] values = new long[count(1)];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = number();
+        }
+        return values;
+    }
+
+    public UUID uuid() {
+        return new UUID(number(), number());
+    }
+
     public boolean flag() {
         load(1);
         Check.that(buffer.hasRemaining(), "truncated input: a flag is missing");
@@ -92,6 +124,30 @@ public class FieldReader {
         load(bytes.length);
         buffer.get(bytes);
         return bytes;
+    }
+
+    /// Like [#bytes], but shares the bytes with the input if that is a buffer.
+    public ByteBuffer slice() {
+        return raw(count(1));
+    }
+
+    /// Returns the next bytes, which have no length prefix. Shares them like [#slice].
+    public ByteBuffer raw(int length) {
+        Check.that(
+                length >= 0 && length <= remaining(),
+                "invalid length %d with %d bytes left",
+                length,
+                remaining());
+        load(length);
+        ByteBuffer slice = buffer.slice(buffer.position(), length);
+        buffer.position(buffer.position() + length);
+        return input == null ? slice : ByteBuffer.allocate(length).put(slice).flip();
+    }
+
+    /// See [FieldWriter#textOrNull].
+    public @Nullable String textOrNull() {
+        byte[] bytes = bytesOrNull();
+        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
     }
 
     /// See [FieldWriter#bytesOrNull].

@@ -4,6 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
 
 /// Writes the fields of commands and snapshots, for [FieldReader].
 ///
@@ -11,6 +15,9 @@ import java.nio.charset.StandardCharsets;
 /// UTF-8) and byte arrays are prefixed with their length. A domain writes its own field types in a
 /// subclass.
 public class FieldWriter {
+
+    /// An initial capacity that fits most commands and requests.
+    public static final int TYPICAL_BYTES = 256;
 
     static final int MAX_VARINT_BYTES = 10;
 
@@ -32,6 +39,23 @@ public class FieldWriter {
         return this;
     }
 
+    /// Writes the number of elements that follow.
+    public FieldWriter count(int elements) {
+        return number(elements);
+    }
+
+    public FieldWriter numbers(long[] values) {
+        count(values.length);
+        for (long value : values) {
+            number(value);
+        }
+        return this;
+    }
+
+    public FieldWriter uuid(UUID value) {
+        return number(value.getMostSignificantBits()).number(value.getLeastSignificantBits());
+    }
+
     public FieldWriter flag(boolean value) {
         ensureCapacity(1);
         buffer.put((byte) (value ? 1 : 0));
@@ -45,6 +69,17 @@ public class FieldWriter {
     public FieldWriter bytes(byte[] value) {
         number(value.length);
         return raw(value);
+    }
+
+    /// Writes the remaining bytes of a buffer in the format of [#bytes]. Its position is unchanged.
+    public FieldWriter slice(ByteBuffer value) {
+        number(value.remaining());
+        return raw(value.duplicate());
+    }
+
+    /// Writes a nullable string in the format of [#bytesOrNull].
+    public FieldWriter textOrNull(@Nullable String value) {
+        return bytesOrNull(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Writes a nullable byte array: 0 for null, otherwise the length plus one and the bytes.
@@ -63,14 +98,14 @@ public class FieldWriter {
     }
 
     /// Writes self-delimiting bytes, without a length prefix.
-    protected final FieldWriter raw(byte[] value) {
+    public final FieldWriter raw(byte[] value) {
         ensureCapacity(value.length);
         buffer.put(value);
         return this;
     }
 
     /// Appends the remaining bytes of a buffer, without a length.
-    protected final FieldWriter raw(ByteBuffer value) {
+    public final FieldWriter raw(ByteBuffer value) {
         ensureCapacity(value.remaining());
         buffer.put(value);
         return this;
@@ -93,9 +128,19 @@ public class FieldWriter {
         return buffer.flip();
     }
 
+    /// Returns the map, or a copy if it is not sorted by its keys' natural order.
+    public static <K, V> Map<K, V> inKeyOrder(Map<K, V> map) {
+        return map.size() < 2
+                        || (map instanceof SortedMap<K, V> sorted && sorted.comparator() == null)
+                ? map
+                : new TreeMap<>(map);
+    }
+
     private void ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
-            int capacity = Math.max(buffer.capacity() * 2, buffer.position() + bytes);
+            // Leaves room for the small fields after a large one, which would double the buffer.
+            int capacity =
+                    Math.max(buffer.capacity() * 2, buffer.position() + bytes + TYPICAL_BYTES);
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
         }
     }

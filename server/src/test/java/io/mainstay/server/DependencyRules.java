@@ -43,6 +43,7 @@ final class DependencyRules {
     private static final Set<String> LAYERS =
             Set.of(
                     "common",
+                    "codegen",
                     "lua",
                     "platform",
                     "kernel",
