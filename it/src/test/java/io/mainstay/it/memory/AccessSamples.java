@@ -6,7 +6,6 @@ import static io.mainstay.it.memory.StoreSamples.text;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
-import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
@@ -18,7 +17,6 @@ import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.QuotaEntity;
@@ -82,17 +80,17 @@ final class AccessSamples {
         var machine = new AccessMachine();
         fill(
                 machine,
-                AccessCommandCodec.VERSION,
+                AccessCommand.LEVEL,
                 USERS,
                 i ->
-                        AccessCommandCodec.encode(
+                        AccessCommand.CODEC.encode(
                                 new AccessCommand.PutUser("user" + i, Role.ADMIN, text(i, 100))));
         fill(
                 machine,
-                AccessCommandCodec.VERSION,
+                AccessCommand.LEVEL,
                 USERS * tokens,
                 i ->
-                        AccessCommandCodec.encode(
+                        AccessCommand.CODEC.encode(
                                 new AccessCommand.PutToken(
                                         "user" + i % USERS, "t" + i, text(i, 43))));
         return machine::heapBytes;
@@ -106,13 +104,13 @@ final class AccessSamples {
                 machine,
                 FormatLevel.NEWEST,
                 1,
-                _ -> TopologyCommandCodec.encode(new TopologyCommand.Boot(1)));
+                _ -> TopologyCommand.CODEC.encode(new TopologyCommand.Boot(1)));
         fill(
                 machine,
                 FormatLevel.NEWEST,
                 1_000,
                 i ->
-                        TopologyCommandCodec.encode(
+                        TopologyCommand.CODEC.encode(
                                 new TopologyCommand.ApplyChange(1, changes.apply(i))));
         return memory::usedBytes;
     }
@@ -136,7 +134,7 @@ final class AccessSamples {
                         new AclsMachine(),
                         AclCommand.LEVEL,
                         1,
-                        _ -> new AclCommand(acls, List.of()).encode());
+                        _ -> AclCommand.CODEC.encode(new AclCommand(acls, List.of())));
         return () -> machine.heapBytes().total();
     }
 
@@ -154,7 +152,7 @@ final class AccessSamples {
                         new QuotasMachine(),
                         QuotaCommand.LEVEL,
                         1,
-                        _ -> new QuotaCommand(changes).encode())
+                        _ -> QuotaCommand.CODEC.encode(new QuotaCommand(changes)))
                 ::heapBytes;
     }
 }

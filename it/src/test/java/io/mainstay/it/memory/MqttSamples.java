@@ -4,7 +4,6 @@ import static io.mainstay.it.memory.StoreSamples.text;
 
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
@@ -117,7 +116,7 @@ final class MqttSamples {
         StoreSamples.apply(
                 machine,
                 offset,
-                MqttCommandCodec.levelOf(command),
-                MqttCommandCodec.encode(command));
+                MqttCommand.CODEC.levelOf(command),
+                MqttCommand.CODEC.encode(command));
     }
 }

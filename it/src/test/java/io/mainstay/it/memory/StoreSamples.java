@@ -9,7 +9,6 @@ import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentMetadata;
 import io.mainstay.configuration.command.DocumentCommand;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.configuration.view.DocumentView;
@@ -18,14 +17,12 @@ import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.command.CoordinationCommand;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -33,7 +30,6 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.view.RegistryViews;
@@ -212,8 +208,8 @@ final class StoreSamples {
             apply(
                     machine,
                     i + 1,
-                    CoordinationCommandCodec.levelOf(command),
-                    CoordinationCommandCodec.encode(command));
+                    CoordinationCommand.CODEC.levelOf(command),
+                    CoordinationCommand.CODEC.encode(command));
         }
         return machine::lockBytes;
     }
@@ -232,8 +228,8 @@ final class StoreSamples {
         apply(
                 machine,
                 offset,
-                RegistryCommandCodec.levelOf(command),
-                RegistryCommandCodec.encode(command));
+                RegistryCommand.CODEC.levelOf(command),
+                RegistryCommand.CODEC.encode(command));
     }
 
     private static ZnodeChange create(String path, int dataBytes, List<Acl> acl, CreateMode mode) {
@@ -256,8 +252,8 @@ final class StoreSamples {
             apply(
                     machine,
                     i + 1,
-                    CoordinationCommandCodec.levelOf(write),
-                    CoordinationCommandCodec.encode(write));
+                    CoordinationCommand.CODEC.levelOf(write),
+                    CoordinationCommand.CODEC.encode(write));
         }
         return machine::heapBytes;
     }
@@ -277,7 +273,7 @@ final class StoreSamples {
                             false,
                             new DocumentAuthor("operator", "192.0.2.1"),
                             bounds);
-            apply(machine, i + 1, DocumentCommandCodec.LEVEL, DocumentCommandCodec.encode(publish));
+            apply(machine, i + 1, DocumentCommand.LEVEL, DocumentCommand.CODEC.encode(publish));
         }
         return () -> {
             DocumentView view = machine.view();
@@ -305,7 +301,7 @@ final class StoreSamples {
                             false,
                             List.of(),
                             List.of(new KeyspaceCommand.Invocation(command.apply(i))));
-            apply(machine, i + 1, KeyspaceCommandCodec.LEVEL, KeyspaceCommandCodec.encode(execute));
+            apply(machine, i + 1, KeyspaceCommand.LEVEL, KeyspaceCommand.CODEC.encode(execute));
         }
         return () ->
                 machine.view().keyspace().usedBytes() + machine.view().keyspace().paddingBytes();

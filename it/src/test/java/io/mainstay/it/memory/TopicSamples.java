@@ -89,7 +89,7 @@ final class TopicSamples {
                         FormatLevel.V0_3,
                         COUNT,
                         i ->
-                                ProducerTransactionCommand.encode(
+                                ProducerTransactionCommand.CODEC.encode(
                                         new ProducerTransactionCommand.Initialize(
                                                 text(i, chars), 1_000, Producer.NONE, 1_000 + i)));
         return () -> machine.heapBytes().total();
@@ -102,10 +102,10 @@ final class TopicSamples {
                         GroupSettingCommand.LEVEL,
                         COUNT,
                         i ->
-                                new GroupSettingCommand(
+                                GroupSettingCommand.CODEC.encode(
+                                        new GroupSettingCommand(
                                                 text(i, chars),
-                                                Map.of("share.auto.offset.reset", "earliest"))
-                                        .encode());
+                                                Map.of("share.auto.offset.reset", "earliest"))));
         return () -> machine.heapBytes().total();
     }
 
@@ -129,12 +129,12 @@ final class TopicSamples {
                         ShareCommand.LEVEL,
                         COUNT,
                         i ->
-                                new ShareCommand(
+                                ShareCommand.CODEC.encode(
+                                        new ShareCommand(
                                                 ShareCommand.Kind.INITIALIZE,
                                                 new ShareGroupPartition(text(i, chars), i),
                                                 1,
-                                                progress)
-                                        .encode());
+                                                progress)));
         return () -> machine.heapBytes().total();
     }
 
@@ -145,7 +145,8 @@ final class TopicSamples {
                         QueueLockCommand.LEVEL,
                         COUNT,
                         i ->
-                                new QueueLockCommand(
+                                QueueLockCommand.CODEC.encode(
+                                        new QueueLockCommand(
                                                 false,
                                                 text(i, chars),
                                                 text(i, chars),
@@ -153,8 +154,7 @@ final class TopicSamples {
                                                 1,
                                                 i,
                                                 60_000,
-                                                new ClockReading(1, 1))
-                                        .encode());
+                                                new ClockReading(1, 1))));
         return () -> machine.heapBytes().total();
     }
 

@@ -10,7 +10,6 @@ import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.lock.command.RowLockCommand;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 import io.mainstay.transactions.state.TransactionMachine;
@@ -93,8 +92,8 @@ final class TransactionSamples {
         StoreSamples.apply(
                 machine,
                 1,
-                TransactionCommandCodec.level(command),
-                TransactionCommandCodec.encode(command));
+                GlobalTransactionCommand.CODEC.levelOf(command),
+                GlobalTransactionCommand.CODEC.encode(command));
     }
 
     private static LongSupplier rowLocks(int transactions, int rowsEach, int keyChars) {
@@ -109,7 +108,7 @@ final class TransactionSamples {
                                     .mapToObj(row -> text(row, keyChars))
                                     .toList());
             StoreSamples.apply(
-                    machine, i + 1, FormatLevel.CLUSTERS, RowLockCommand.encode(acquire));
+                    machine, i + 1, FormatLevel.CLUSTERS, RowLockCommand.CODEC.encode(acquire));
         }
         return () -> RowLockMachine.heapBytes(machine.all().size(), machine.nameChars());
     }

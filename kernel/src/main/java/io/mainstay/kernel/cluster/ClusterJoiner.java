@@ -64,7 +64,8 @@ final class ClusterJoiner {
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
-        ByteBuffer request = new JoinRequest(token.secret(), member, heapBytes).encode();
+        ByteBuffer request =
+                JoinRequest.CODEC.encode(new JoinRequest(token.secret(), member, heapBytes));
         try {
             JoinResponse response =
                     JoinResponse.decode(

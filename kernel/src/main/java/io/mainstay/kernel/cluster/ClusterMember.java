@@ -1,7 +1,7 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 /// @param zone the failure zone; empty if none is configured
 /// @param release the user-visible version that it runs
 /// @param level the highest format level that it reads
+@Encoded
 public record ClusterMember(
         int node,
         String name,
@@ -34,6 +35,8 @@ public record ClusterMember(
         String zone,
         String release,
         int level) {
+
+    public static final FieldCodec<ClusterMember> CODEC = FieldCodec.of(ClusterMember.class);
 
     /// The max total size of a member's strings, in UTF-8 bytes.
     public static final int MAX_BYTES = 8 << 10;
@@ -200,24 +203,5 @@ public record ClusterMember(
     /// Returns a copy with the id that the cluster assigned.
     ClusterMember withId(int id) {
         return new ClusterMember(id, name, directory, address, clients, zone, release, level);
-    }
-
-    void write(FieldWriter out) {
-        out.number(node).text(name).text(directory).text(address).number(clients.size());
-        clients.forEach((protocol, listenerAddress) -> out.text(protocol).text(listenerAddress));
-        out.text(zone).text(release).number(level);
-    }
-
-    static ClusterMember read(FieldReader in) {
-        int node = (int) in.number();
-        String name = in.text();
-        String directory = in.text();
-        String address = in.text();
-        SortedMap<String, String> clients = new TreeMap<>();
-        for (int left = in.count(2); left > 0; left--) {
-            clients.put(in.text(), in.text());
-        }
-        return new ClusterMember(
-                node, name, directory, address, clients, in.text(), in.text(), (int) in.number());
     }
 }

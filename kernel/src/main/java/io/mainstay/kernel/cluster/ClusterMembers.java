@@ -129,7 +129,7 @@ public record ClusterMembers(
 
     void write(FieldWriter out) {
         out.number(lastNode).bytesOrNull(authority).number(byNode.size());
-        byNode.values().forEach(member -> member.write(out));
+        byNode.values().forEach(member -> ClusterMember.CODEC.write(out, member));
         out.number(invitations.size());
         invitations.forEach(
                 (token, each) -> out.text(token).number(each.endMs).text(each.directory));
@@ -147,7 +147,7 @@ public record ClusterMembers(
         byte[] authority = in.bytesOrNull();
         TreeMap<Integer, ClusterMember> all = new TreeMap<>();
         for (int left = in.count(1); left > 0; left--) {
-            ClusterMember member = ClusterMember.read(in);
+            ClusterMember member = ClusterMember.CODEC.read(in);
             all.put(member.node(), member);
         }
         TreeMap<String, Invitation> invitations = new TreeMap<>();

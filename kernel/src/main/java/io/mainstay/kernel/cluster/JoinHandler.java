@@ -71,7 +71,7 @@ final class JoinHandler {
     CompletionStage<ByteBuffer> onJoinRequest(ByteBuffer request) {
         JoinRequest join;
         try {
-            join = JoinRequest.decode(request);
+            join = JoinRequest.CODEC.decode(request);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(
                     new IOException("The join request is malformed."));

@@ -51,7 +51,10 @@ final class MemberCommandSubmitter {
     CompletableFuture<MemberOutcome> submit(MemberCommand command) {
         CompletableFuture<MemberOutcome> done = new CompletableFuture<>();
         batcher.submit(
-                MemberCommand.level(command), MemberCommand.encode(command), true, done::complete);
+                MemberCommand.CODEC.levelOf(command),
+                MemberCommand.CODEC.encode(command),
+                true,
+                done::complete);
         return done;
     }
 

@@ -16,6 +16,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
 
     @Override
     public MemberCommand decode(int version, ByteBuffer command) {
-        return MemberCommand.decode(version, command);
+        return EncodedCommand.decode(MemberCommand.CODEC, version, command);
     }
 
     @Override

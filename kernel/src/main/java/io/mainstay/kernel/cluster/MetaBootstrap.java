@@ -55,7 +55,7 @@ public final class MetaBootstrap {
             proposal.add(
                     MachineId.DATA_GROUPS,
                     DataGroupCommand.LEVEL,
-                    DataGroupCommand.encode(new DataGroupCommand.SetMinFactor(minFactor)));
+                    DataGroupCommand.CODEC.encode(new DataGroupCommand.SetMinFactor(minFactor)));
         }
         // A full disk must not keep a node from starting.
         meta.proposeFreeing(proposal);

@@ -1,9 +1,8 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -11,7 +10,10 @@ import java.util.Set;
 /// The health data that a node reports to the other nodes once a second.
 ///
 /// @param delayMs see [SlowNodeDetector]
+@Encoded
 public record NodeVitals(boolean diskLow, boolean memoryLow, boolean slow, long delayMs) {
+
+    public static final FieldCodec<NodeVitals> CODEC = FieldCodec.of(NodeVitals.class);
 
     static final NodeVitals HEALTHY = new NodeVitals(false, false, false, 0);
 
@@ -27,20 +29,5 @@ public record NodeVitals(boolean diskLow, boolean memoryLow, boolean slow, long 
             all.add(Impairment.SLOW);
         }
         return Collections.unmodifiableSet(all);
-    }
-
-    public ByteBuffer encode() {
-        return new FieldWriter(16)
-                .flag(diskLow)
-                .flag(memoryLow)
-                .flag(slow)
-                .number(delayMs)
-                .finish();
-    }
-
-    /// Ignores fields that a later release appends.
-    public static NodeVitals decode(ByteBuffer bytes) {
-        FieldReader in = new FieldReader(bytes);
-        return new NodeVitals(in.flag(), in.flag(), in.flag(), in.number());
     }
 }

@@ -92,7 +92,7 @@ public final class VitalsMonitor implements LeaderFitness {
     public void onStarted() {
         calls.serve(
                 CallKind.VITALS,
-                (node, request) -> CompletableFuture.completedFuture(own.encode()));
+                (node, request) -> CompletableFuture.completedFuture(NodeVitals.CODEC.encode(own)));
     }
 
     /// Measures this node, and polls the others once a second.
@@ -183,7 +183,7 @@ public final class VitalsMonitor implements LeaderFitness {
         }
         long sentAt = clock.nanoTime();
         calls.call(node, CallKind.VITALS, ByteBuffer.allocate(0), POLL_TIMEOUT)
-                .thenApply(NodeVitals::decode)
+                .thenApply(NodeVitals.CODEC::decode)
                 .whenComplete(
                         (vitals, failure) -> {
                             if (failure == null) {

@@ -84,7 +84,7 @@ final class PlacementContext {
     CompletableFuture<Boolean> submit(DataGroupCommand command) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         writer.write(
-                new EncodedCommand(DataGroupCommand.LEVEL, DataGroupCommand.encode(command), true),
+                EncodedCommand.of(DataGroupCommand.CODEC, command, true),
                 result -> done.complete(result.orElse(false)));
         return confine(done);
     }

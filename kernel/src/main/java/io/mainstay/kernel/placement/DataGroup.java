@@ -1,11 +1,9 @@
 package io.mainstay.kernel.placement;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,6 +20,7 @@ import java.util.stream.Stream;
 /// @param moving whether the voters may differ from `replicas`
 /// @param leader the preferred leader, or -1 if the group is not adopted or has lost its quorum.
 ///     While the group is being created, the node that bootstraps it
+@Encoded
 public record DataGroup(
         int id,
         int factor,
@@ -32,6 +31,8 @@ public record DataGroup(
         List<Integer> outgoing,
         boolean moving,
         int leader) {
+
+    public static final FieldCodec<DataGroup> CODEC = FieldCodec.of(DataGroup.class);
 
     /// The lifecycle of a data group.
     public enum State implements NumberedEnum {
@@ -128,40 +129,5 @@ public record DataGroup(
 
     private static List<Integer> without(List<Integer> nodes, List<Integer> excluded) {
         return nodes.stream().filter(node -> !excluded.contains(node)).toList();
-    }
-
-    void write(FieldWriter out) {
-        out.number(id).number(factor).number(state.number()).number(version);
-        writeNumbers(out, replicas);
-        writeNumbers(out, catchingUp);
-        writeNumbers(out, outgoing);
-        out.flag(moving).number(leader);
-    }
-
-    static DataGroup read(FieldReader in) {
-        return new DataGroup(
-                (int) in.number(),
-                (int) in.number(),
-                NumberedEnum.of(State.class, in.number()),
-                in.number(),
-                readNumbers(in),
-                readNumbers(in),
-                readNumbers(in),
-                in.flag(),
-                (int) in.number());
-    }
-
-    static FieldWriter writeNumbers(FieldWriter out, Collection<Integer> numbers) {
-        out.number(numbers.size());
-        numbers.forEach(out::number);
-        return out;
-    }
-
-    static List<Integer> readNumbers(FieldReader in) {
-        List<Integer> numbers = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            numbers.add((int) in.number());
-        }
-        return numbers;
     }
 }

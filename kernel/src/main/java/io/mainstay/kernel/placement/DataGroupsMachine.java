@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -18,6 +19,7 @@ import io.mainstay.kernel.placement.DataGroupCommand.MarkLost;
 import io.mainstay.kernel.placement.DataGroupCommand.RegisterNode;
 import io.mainstay.kernel.placement.DataGroupCommand.RequestFactor;
 import io.mainstay.kernel.placement.DataGroupCommand.SetMinFactor;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +124,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
 
     @Override
     public DataGroupCommand decode(int version, ByteBuffer command) {
-        return DataGroupCommand.decode(version, command);
+        return EncodedCommand.decode(DataGroupCommand.CODEC, version, command);
     }
 
     @Override
@@ -249,15 +251,14 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     @Override
     public void snapshot(SnapshotSink sink) {
         FieldWriter out = new FieldWriter(256);
-        DataGroup.writeNumbers(out.number(lastCreated).number(minFactor), requestedFactors);
+        FieldCodec.INT.writeAll(out.number(lastCreated).number(minFactor), requestedFactors);
         out.number(acceptsReplicas.size());
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
-        out.number(groups.size());
-        groups.values().forEach(group -> group.write(out));
+        DataGroup.CODEC.writeAll(out, groups.values());
         out.flag(rebalancing);
         if (!reserved.isEmpty() || !large.isEmpty()) {
-            DataGroup.writeNumbers(out, reserved);
-            DataGroup.writeNumbers(out, large);
+            FieldCodec.INT.writeAll(out, reserved);
+            FieldCodec.INT.writeAll(out, large);
         }
         sink.write(out.finish());
     }
@@ -272,22 +273,19 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         lastCreated = (int) in.number();
         minFactor = (int) in.number();
         requestedFactors.clear();
-        requestedFactors.addAll(DataGroup.readNumbers(in));
+        requestedFactors.addAll(FieldCodec.INT.readAll(in));
         acceptsReplicas.clear();
         for (int left = in.count(2); left > 0; left--) {
             acceptsReplicas.put((int) in.number(), in.flag());
         }
         groups.clear();
-        for (int left = in.count(1); left > 0; left--) {
-            DataGroup group = DataGroup.read(in);
-            groups.put(group.id(), group);
-        }
+        DataGroup.CODEC.readAll(in).forEach(group -> groups.put(group.id(), group));
         rebalancing = in.flag();
         reserved.clear();
         large.clear();
         if (in.hasMore()) {
-            reserved.addAll(DataGroup.readNumbers(in));
-            large.addAll(DataGroup.readNumbers(in));
+            reserved.addAll(FieldCodec.INT.readAll(in));
+            large.addAll(FieldCodec.INT.readAll(in));
         }
         applied = null;
     }

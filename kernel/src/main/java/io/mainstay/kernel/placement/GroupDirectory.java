@@ -1,5 +1,6 @@
 package io.mainstay.kernel.placement;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.ReplicaProgress;
@@ -39,7 +40,7 @@ public final class GroupDirectory implements ReplicaListener, LeaderDirectory {
             new RpcMethod<>(
                     RpcMethod.Numbers.DIRECTORY_REPORT,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields((out, report) -> report.write(out), HostReport::read),
+                    FieldCodec.of(HostReport.class),
                     RpcMethod.ACK);
 
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

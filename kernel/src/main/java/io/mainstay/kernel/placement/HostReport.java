@@ -1,15 +1,13 @@
 package io.mainstay.kernel.placement;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Appended;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.kernel.group.RaftGroup;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// The disk and the replicas of one node, as it reports them to the [GroupDirectory].
 ///
@@ -19,12 +17,13 @@ import java.util.TreeMap;
 /// @param replicas the hosted replicas of every kind of raft group
 /// @param fenced the groups whose replica is fenced
 /// @param lastTerms the term of the last entry, by id, of each data replica that has no leader
+@Encoded
 public record HostReport(
         long freeBytes,
         long copiedBytes,
         List<ReplicaReport> replicas,
         List<Integer> fenced,
-        Map<Integer, Integer> lastTerms) {
+        @Appended Map<Integer, Integer> lastTerms) {
     public HostReport(
             long freeBytes, long copiedBytes, List<ReplicaReport> replicas, List<Integer> fenced) {
         this(freeBytes, copiedBytes, replicas, fenced, Map.of());
@@ -57,31 +56,5 @@ public record HostReport(
     /// Returns the total write rate of the replicas.
     public long writeBytesPerSecond() {
         return replicas.stream().mapToLong(ReplicaReport::writeBytesPerSecond).sum();
-    }
-
-    public void write(FieldWriter out) {
-        out.number(freeBytes).number(copiedBytes).number(replicas.size());
-        replicas.forEach(replica -> replica.write(out));
-        DataGroup.writeNumbers(out, fenced);
-        if (!lastTerms.isEmpty()) {
-            out.number(lastTerms.size());
-            new TreeMap<>(lastTerms).forEach((group, term) -> out.number(group).number(term));
-        }
-    }
-
-    /// Ignores fields that a later release appends.
-    public static HostReport read(FieldReader in) {
-        long freeBytes = in.number();
-        long copiedBytes = in.number();
-        List<ReplicaReport> replicas = new ArrayList<>();
-        for (int left = in.count(11); left > 0; left--) {
-            replicas.add(ReplicaReport.read(in));
-        }
-        List<Integer> fenced = DataGroup.readNumbers(in);
-        Map<Integer, Integer> lastTerms = new TreeMap<>();
-        for (int left = in.hasMore() ? in.count(2) : 0; left > 0; left--) {
-            lastTerms.put((int) in.number(), (int) in.number());
-        }
-        return new HostReport(freeBytes, copiedBytes, List.copyOf(replicas), fenced, lastTerms);
     }
 }

@@ -73,7 +73,7 @@ public final class KeyspaceGroupProvisioner {
         }
         var seed = new KeyspaceGroupSeed(groups.clusterId(), voters);
         writer.write(
-                new EncodedCommand(KeyspaceGroupSeed.LEVEL, seed.encode(), false),
+                EncodedCommand.of(KeyspaceGroupSeed.CODEC, seed, false),
                 _ -> {
                     isRequesting.set(false);
                     var _ = reconcile();

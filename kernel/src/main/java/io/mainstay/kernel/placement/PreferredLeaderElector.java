@@ -1,5 +1,6 @@
 package io.mainstay.kernel.placement;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -19,8 +20,7 @@ public final class PreferredLeaderElector {
             new RpcMethod<>(
                     RpcMethod.Numbers.ELECT_PREFERRED_LEADER,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, group) -> out.number(group), in -> (int) in.number()),
+                    FieldCodec.INT,
                     RpcMethod.ACK);
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);

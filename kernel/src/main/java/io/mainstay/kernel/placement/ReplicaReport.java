@@ -1,11 +1,8 @@
 package io.mainstay.kernel.placement;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaProgress;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /// The state of one replica, as its node reports it to the [GroupDirectory].
@@ -48,50 +45,5 @@ public record ReplicaReport(
                 status.appendedBytes() + replica.size().fetchedBytes(),
                 writeBytesPerSecond,
                 status.role() == RaftGroup.Role.LEADER ? replica.followers() : List.of());
-    }
-
-    void write(FieldWriter out) {
-        out.number(group).number(term).number(leader).number(voters.size());
-        voters.forEach(out::number);
-        out.number(appliedOffset).number(highWatermark).number(endOffset);
-        out.number(bytes).number(receivedBytes).number(writeBytesPerSecond);
-        out.number(followers.size());
-        for (ReplicaProgress follower : followers) {
-            out.number(follower.node()).flag(follower.voter()).number(follower.endOffset());
-            out.number(follower.sinceFetchMs()).number(follower.lagMs());
-        }
-    }
-
-    static ReplicaReport read(FieldReader in) {
-        return new ReplicaReport(
-                (int) in.number(),
-                (int) in.number(),
-                (int) in.number(),
-                readVoters(in),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                readFollowers(in));
-    }
-
-    private static List<Integer> readVoters(FieldReader in) {
-        List<Integer> voters = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            voters.add((int) in.number());
-        }
-        return List.copyOf(voters);
-    }
-
-    private static List<ReplicaProgress> readFollowers(FieldReader in) {
-        List<ReplicaProgress> followers = new ArrayList<>();
-        for (int left = in.count(5); left > 0; left--) {
-            followers.add(
-                    new ReplicaProgress(
-                            (int) in.number(), in.flag(), in.number(), in.number(), in.number()));
-        }
-        return List.copyOf(followers);
     }
 }

@@ -53,8 +53,8 @@ public final class PeerRpc {
             CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
             handler.handle(
                     node,
-                    method.requestCodec().read(bytes),
-                    result -> response.complete(method.responseCodec().write(result)));
+                    method.requestCodec().decode(bytes),
+                    result -> response.complete(method.responseCodec().encode(result)));
             return response.thenApply(PeerRpc::checkSize);
         }
     }
@@ -96,7 +96,7 @@ public final class PeerRpc {
             Q request,
             Consumer<A> done,
             Consumer<Failure> failed) {
-        ByteBuffer bytes = method.requestCodec().write(request);
+        ByteBuffer bytes = method.requestCodec().encode(request);
         ByteBuffer frame =
                 ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
                         .putInt(method.number())
@@ -111,7 +111,7 @@ public final class PeerRpc {
                 isLocal
                         ? onRequest(node, frame)
                         : transport.call(node, frame, Duration.ofMillis(method.timeoutMs()));
-        response.thenApply(method.responseCodec()::read)
+        response.thenApply(method.responseCodec()::decode)
                 .handle(
                         (result, failure) -> {
                             if (failure == null) {

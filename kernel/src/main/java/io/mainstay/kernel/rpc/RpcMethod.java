@@ -1,11 +1,8 @@
 package io.mainstay.kernel.rpc;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Codec;
 
 import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /// Defines one RPC between nodes: its number, timeout and codecs.
 ///
@@ -25,12 +22,12 @@ public record RpcMethod<Q, A>(
     public static final Codec<Boolean> ACK =
             new Codec<>() {
                 @Override
-                public ByteBuffer write(Boolean value) {
+                public ByteBuffer encode(Boolean value) {
                     return ByteBuffer.allocate(0);
                 }
 
                 @Override
-                public Boolean read(ByteBuffer bytes) {
+                public Boolean decode(ByteBuffer bytes) {
                     return true;
                 }
             };
@@ -127,34 +124,5 @@ public record RpcMethod<Q, A>(
         public static final int ACCEPT_DAMAGE = 240;
 
         private Numbers() {}
-    }
-
-    /// Encodes and decodes a value.
-    public interface Codec<T> {
-        /// The codec of a boolean.
-        Codec<Boolean> FLAG = ofFields(FieldWriter::flag, FieldReader::flag);
-
-        ByteBuffer write(T value);
-
-        /// Decodes a value. May throw any runtime exception for malformed input.
-        T read(ByteBuffer bytes);
-
-        /// Creates the codec of a value that is a sequence of fields.
-        static <T> Codec<T> ofFields(
-                BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
-            return new Codec<>() {
-                @Override
-                public ByteBuffer write(T value) {
-                    FieldWriter out = new FieldWriter(256);
-                    writer.accept(out, value);
-                    return out.finish();
-                }
-
-                @Override
-                public T read(ByteBuffer bytes) {
-                    return reader.apply(new FieldReader(bytes));
-                }
-            };
-        }
     }
 }

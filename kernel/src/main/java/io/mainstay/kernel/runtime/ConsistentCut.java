@@ -1,13 +1,14 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.backup.CommitGate;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.engine.LogMarker;
 import io.mainstay.kernel.group.engine.LogMarker.Mark;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.platform.Platform;
 
 import java.io.IOException;
@@ -40,11 +41,10 @@ public final class ConsistentCut {
             new RpcMethod<>(
                     RpcMethod.Numbers.CUT_MARK,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.FLAG,
-                    Codec.ofFields(
-                            (out, mark) -> out.number(mark.term()).number(mark.endOffset()),
-                            in -> new Mark((int) in.number(), in.number())));
+                    FieldCodec.FLAG,
+                    FieldCodec.of(Mark.class));
 
+    @Encoded
     record GateRequest(long cut, boolean hold) {}
 
     /// The response is false if the hold has expired.
@@ -52,10 +52,8 @@ public final class ConsistentCut {
             new RpcMethod<>(
                     RpcMethod.Numbers.CUT_HOLD,
                     MAX_HOLD_MS,
-                    Codec.ofFields(
-                            (out, request) -> out.number(request.cut).flag(request.hold),
-                            in -> new GateRequest(in.number(), in.flag())),
-                    Codec.FLAG);
+                    FieldCodec.of(GateRequest.class),
+                    FieldCodec.FLAG);
 
     private record Hold(long expiresAt, CompletableFuture<Boolean> drained) {}
 

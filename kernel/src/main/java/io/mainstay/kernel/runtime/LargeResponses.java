@@ -1,10 +1,9 @@
 package io.mainstay.kernel.runtime;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.platform.Clock;
 
 import java.nio.ByteBuffer;
@@ -21,6 +20,7 @@ final class LargeResponses {
 
     private static final long TIMEOUT_MS = 10_000;
 
+    @Encoded
     record ChunkRequest(long id, int position) {}
 
     /// The response is empty if the reply has expired.
@@ -28,10 +28,8 @@ final class LargeResponses {
             new RpcMethod<>(
                     RpcMethod.Numbers.SERVICE_RESPONSE_CHUNK,
                     TIMEOUT_MS,
-                    Codec.ofFields(
-                            (out, chunk) -> out.number(chunk.id).number(chunk.position),
-                            in -> new ChunkRequest(in.number(), (int) in.number())),
-                    Codec.ofFields(FieldWriter::bytes, FieldReader::bytes));
+                    FieldCodec.of(ChunkRequest.class),
+                    FieldCodec.BYTES);
 
     private record Kept(ByteBuffer reply, long usedAt) {}
 

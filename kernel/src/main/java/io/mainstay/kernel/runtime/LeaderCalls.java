@@ -35,8 +35,8 @@ public final class LeaderCalls {
         void handle(RaftGroup group, byte[] request, Consumer<Result<ByteBuffer>> done) {
             handler.handle(
                     group,
-                    method.requestCodec().read(ByteBuffer.wrap(request)),
-                    result -> done.accept(result.map(method.responseCodec()::write)));
+                    method.requestCodec().decode(ByteBuffer.wrap(request)),
+                    result -> done.accept(result.map(method.responseCodec()::encode)));
         }
     }
 
@@ -105,7 +105,7 @@ public final class LeaderCalls {
         RaftGroup led = ledReplica(group);
         Registration<Q, A> registration = (Registration<Q, A>) registrations.get(method.number());
         if (led == null) {
-            byte[] bytes = RemoteReplicas.toArray(method.requestCodec().write(request));
+            byte[] bytes = RemoteReplicas.toArray(method.requestCodec().encode(request));
             remote.send(
                     new ServiceRequest.Call(group, method.number(), bytes),
                     method.timeoutMs(),

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 
 import java.util.function.BiFunction;
 

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -52,10 +53,7 @@ final class RemoteReplicas {
     }
 
     <A> void send(
-            ServiceRequest request,
-            long timeoutMs,
-            RpcMethod.Codec<A> replyCodec,
-            Consumer<Result<A>> done) {
+            ServiceRequest request, long timeoutMs, Codec<A> replyCodec, Consumer<Result<A>> done) {
         int bytes =
                 switch (request) {
                     case ServiceRequest.Write write -> write.command().length;
@@ -87,9 +85,9 @@ final class RemoteReplicas {
         }
     }
 
-    private static <A> Result<A> decode(Result<ByteBuffer> reply, RpcMethod.Codec<A> codec) {
+    private static <A> Result<A> decode(Result<ByteBuffer> reply, Codec<A> codec) {
         try {
-            return reply.map(codec::read);
+            return reply.map(codec::decode);
         } catch (RuntimeException unreadable) {
             return new Result.Unknown<>(
                     "The request was executed, but its response is unreadable: " + unreadable);

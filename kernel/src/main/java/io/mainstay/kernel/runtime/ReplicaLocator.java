@@ -1,10 +1,11 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class ReplicaLocator {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The state of a node's replica of a group. The numbers are sent to other nodes.
+    @Encoded
     enum Presence implements NumberedEnum {
         /// No voting replica, or one that has not heard from a leader recently.
         NONE(0),
@@ -53,10 +55,8 @@ final class ReplicaLocator {
             new RpcMethod<>(
                     RpcMethod.Numbers.SERVICE_LOCATE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.ofFields((out, group) -> out.number(group), in -> (int) in.number()),
-                    Codec.ofFields(
-                            (out, presence) -> out.number(presence.number()),
-                            in -> NumberedEnum.of(Presence.class, (int) in.number())));
+                    FieldCodec.INT,
+                    FieldCodec.of(Presence.class));
 
     private record Location(int node, long foundAt) {}
 

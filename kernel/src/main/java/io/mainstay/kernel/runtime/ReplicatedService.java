@@ -1,13 +1,13 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -337,7 +337,8 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                                         attempted);
                             } else {
                                 byte[] bytes =
-                                        RemoteReplicas.toArray(query.requestCodec().write(request));
+                                        RemoteReplicas.toArray(
+                                                query.requestCodec().encode(request));
                                 started.remote()
                                         .send(
                                                 new ServiceRequest.Read(
@@ -414,7 +415,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         replica.write(
                 new EncodedCommand(
                         write.level(), ByteBuffer.wrap(write.command()), write.freesSpace()),
-                reply -> done.accept(reply.map(codec::write)));
+                reply -> done.accept(reply.map(codec::encode)));
         return true;
     }
 
@@ -432,11 +433,11 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         if (query == null) {
             return false;
         }
-        Q request = query.requestCodec().read(ByteBuffer.wrap(read.request()));
+        Q request = query.requestCodec().decode(ByteBuffer.wrap(read.request()));
         readAt(
                 replica,
                 query.number(),
-                machine -> query.responseCodec().write(query.handler().apply(machine, request)),
+                machine -> query.responseCodec().encode(query.handler().apply(machine, request)),
                 done);
         return true;
     }

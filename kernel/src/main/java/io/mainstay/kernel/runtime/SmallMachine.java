@@ -4,8 +4,11 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /// Base class for a state machine whose whole state is written as a sequence of fields. It derives
@@ -16,7 +19,23 @@ import java.util.zip.CRC32C;
 public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
 
     private static final int SNAPSHOT_VERSION = 1;
-    private static final int INITIAL_BUFFER_BYTES = 256;
+    private final MachineId id;
+    private final Codec<C> commands;
+
+    protected SmallMachine(MachineId id, Codec<C> commands) {
+        this.id = id;
+        this.commands = commands;
+    }
+
+    @Override
+    public final MachineId id() {
+        return id;
+    }
+
+    @Override
+    public final C decode(int version, ByteBuffer command) {
+        return EncodedCommand.decode(commands, version, command);
+    }
 
     /// Writes the whole state, in a deterministic order.
     ///
@@ -28,7 +47,7 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
 
     @Override
     public final void snapshot(SnapshotSink sink) {
-        FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
+        FieldWriter out = new FieldWriter(FieldWriter.TYPICAL_BYTES);
         write(out, () -> sink.writeIfFull(out));
         sink.write(out.take());
     }

@@ -1,7 +1,11 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.group.MachineId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +21,15 @@ import java.util.TreeMap;
 public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
 
     private final TreeMap<String, V> values = new TreeMap<>();
+    private final FieldCodec<V> valueCodec;
     private boolean changed;
     private volatile List<V> view = List.of();
+
+    protected TableMachine(MachineId id, Codec<C> commands, FieldCodec<V> valueCodec) {
+        super(id, commands);
+        Check.that(!valueCodec.isOpenEnded(), "the values of %s have an appended field", id);
+        this.valueCodec = valueCodec;
+    }
 
     /// Returns all values, sorted by name. Any thread.
     public final List<V> all() {
@@ -26,10 +37,6 @@ public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
     }
 
     protected abstract String nameOf(V value);
-
-    protected abstract void writeValue(FieldWriter out, V value);
-
-    protected abstract V readValue(FieldReader in);
 
     protected final @Nullable V find(String name) {
         return values.get(name);
@@ -62,7 +69,7 @@ public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
     @Override
     protected final void write(FieldWriter out, Runnable endOfItem) {
         for (V value : values.values()) {
-            writeValue(out, value);
+            valueCodec.write(out, value);
             endOfItem.run();
         }
     }
@@ -71,7 +78,7 @@ public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
     protected final void read(FieldReader in) {
         values.clear();
         while (in.hasMore()) {
-            V value = readValue(in);
+            V value = valueCodec.read(in);
             values.put(nameOf(value), value);
         }
         changed = true;

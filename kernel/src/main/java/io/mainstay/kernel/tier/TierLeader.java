@@ -345,8 +345,7 @@ final class TierLeader implements AutoCloseable {
 
     /// Tiering frees disk space, so its commands are accepted when the disk is full.
     private void submit(TierCommand command, Consumer<Result<Boolean>> done) {
-        replica.writeAsLeader(
-                new EncodedCommand(TierCommand.LEVEL, TierCommand.encode(command), true), done);
+        replica.writeAsLeader(EncodedCommand.of(TierCommand.CODEC, command, true), done);
     }
 
     private void onApplyThread(Task task) {

@@ -2,11 +2,9 @@ package io.mainstay.kernel.tier;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +36,10 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
 
     private String reserved = "";
 
+    public TierMachine() {
+        super(MachineId.TIERS, TierCommand.CODEC);
+    }
+
     SortedMap<Integer, TieredMachine> sources() {
         return sources;
     }
@@ -58,17 +60,6 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
 
     String reserved() {
         return reserved;
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.TIERS;
-    }
-
-    @Override
-    public TierCommand decode(int version, ByteBuffer command) {
-        FormatLevel.requireSupported(version);
-        return TierCommand.decode(command);
     }
 
     @Override
@@ -119,9 +110,10 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
         out.text(reserved).number(owners.size());
         owners.forEach(
                 (owner, segments) -> {
-                    owner.write(out).number(segments.all().size());
+                    OwnerId.CODEC.write(out, owner);
+                    out.number(segments.all().size());
                     for (RemoteSegment segment : segments.all()) {
-                        segment.write(out);
+                        RemoteSegment.CODEC.write(out, segment);
                         endOfItem.run();
                     }
                     out.number(segments.localFrom());
@@ -140,9 +132,9 @@ public final class TierMachine extends SmallMachine<TierCommand, Boolean> {
         Map<OwnerId, OwnerSegments> restored = new ConcurrentSkipListMap<>();
         for (int left = in.count(4); left > 0; left--) {
             OwnerSegments segments = new OwnerSegments();
-            restored.put(OwnerId.read(in), segments);
+            restored.put(OwnerId.CODEC.read(in), segments);
             for (int more = in.count(7); more > 0; more--) {
-                segments.put(RemoteSegment.read(in));
+                segments.put(RemoteSegment.CODEC.read(in));
             }
             segments.evict(in.number());
         }

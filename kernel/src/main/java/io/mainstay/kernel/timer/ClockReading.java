@@ -1,11 +1,17 @@
 package io.mainstay.kernel.timer;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+
 /// A reading of the [ClusterClock], in Unix milliseconds. A wait that lasts until [#reachedMs] passes
 /// its [#endMs] is never short, whichever nodes take the two readings.
 ///
 /// @param earliestMs a time that the clocks of all nodes have reached; 0 if one is unknown
 /// @param localMs this node's time, but at most [#MAX_SKEW_MS] after the earliest known clock
+@Encoded
 public record ClockReading(long earliestMs, long localMs) {
+
+    public static final FieldCodec<ClockReading> CODEC = FieldCodec.of(ClockReading.class);
 
     /// Bounds the delay that one wrong clock can cause.
     public static final long MAX_SKEW_MS = 60_000;

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.timer;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
@@ -29,10 +28,7 @@ public final class ClusterClock {
 
     private static final RpcMethod<Boolean, Long> WALL_CLOCK =
             new RpcMethod<>(
-                    RpcMethod.Numbers.WALL_CLOCK,
-                    TIMEOUT_MS,
-                    RpcMethod.ACK,
-                    RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
+                    RpcMethod.Numbers.WALL_CLOCK, TIMEOUT_MS, RpcMethod.ACK, FieldCodec.LONG);
 
     private final Clock clock;
     private final @Nullable PeerRpc rpc;

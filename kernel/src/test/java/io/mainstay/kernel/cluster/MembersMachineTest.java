@@ -42,9 +42,9 @@ class MembersMachineTest {
     }
 
     private MemberOutcome apply(MemberCommand command) {
-        ByteBuffer encoded = MemberCommand.encode(command);
+        ByteBuffer encoded = MemberCommand.CODEC.encode(command);
         MemberCommand decoded = machine.decode(MemberCommand.LEVEL, encoded.duplicate());
-        assertThat(MemberCommand.encode(decoded)).isEqualTo(encoded);
+        assertThat(MemberCommand.CODEC.encode(decoded)).isEqualTo(encoded);
         MemberOutcome outcome = machine.apply(++offset, timeMs, decoded).reply();
         machine.publish(offset);
         return outcome;

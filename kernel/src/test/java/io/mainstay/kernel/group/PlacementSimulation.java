@@ -286,7 +286,8 @@ final class PlacementSimulation implements SimWorkload {
     private static void propose(SimNode leader, MemberCommand... commands) {
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
         for (MemberCommand command : commands) {
-            proposal.add(MachineId.MEMBERS, MemberCommand.LEVEL, MemberCommand.encode(command));
+            proposal.add(
+                    MachineId.MEMBERS, MemberCommand.LEVEL, MemberCommand.CODEC.encode(command));
         }
         leader.group(0).propose(proposal);
     }

@@ -90,7 +90,7 @@ class GroupDirectoryTest {
         ByteBuffer bytes =
                 GroupDirectory.REPORT
                         .requestCodec()
-                        .write(new HostReport(0, 0, List.of(replica), List.of()));
+                        .encode(new HostReport(0, 0, List.of(replica), List.of()));
         peers.handler.onRequest(
                 node,
                 ByteBuffer.allocate(Integer.BYTES + bytes.remaining())

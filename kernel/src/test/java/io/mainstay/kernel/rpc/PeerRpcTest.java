@@ -2,6 +2,7 @@ package io.mainstay.kernel.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.codec.Codec;
 import io.mainstay.platform.sim.SimClock;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -19,15 +20,15 @@ import java.util.TreeMap;
 /// Tests three nodes in virtual time.
 class PeerRpcTest {
 
-    static final RpcMethod.Codec<String> TEXT =
-            new RpcMethod.Codec<>() {
+    static final Codec<String> TEXT =
+            new Codec<>() {
                 @Override
-                public ByteBuffer write(String value) {
+                public ByteBuffer encode(String value) {
                     return ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8));
                 }
 
                 @Override
-                public String read(ByteBuffer bytes) {
+                public String decode(ByteBuffer bytes) {
                     String text = StandardCharsets.UTF_8.decode(bytes).toString();
                     if (text.contains("unreadable")) {
                         throw new IllegalArgumentException(text);

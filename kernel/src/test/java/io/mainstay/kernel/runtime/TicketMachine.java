@@ -2,11 +2,12 @@ package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.rpc.RpcMethod;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -15,8 +16,7 @@ import java.util.function.BiConsumer;
 /// simulation.
 final class TicketMachine extends SmallMachine<Long, Long> {
 
-    static final RpcMethod.Codec<Long> NUMBER =
-            RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number);
+    static final Codec<Long> NUMBER = FieldCodec.LONG;
 
     /// Returns the last position.
     static final Query<TicketMachine, Boolean, Long> LAST =
@@ -33,17 +33,8 @@ final class TicketMachine extends SmallMachine<Long, Long> {
 
     /// @param onApplied receives each ticket and its offset
     TicketMachine(BiConsumer<Long, Long> onApplied) {
+        super(MachineId.PROBE, NUMBER);
         this.onApplied = onApplied;
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.PROBE;
-    }
-
-    @Override
-    public Long decode(int version, ByteBuffer command) {
-        return NUMBER.read(command);
     }
 
     @Override

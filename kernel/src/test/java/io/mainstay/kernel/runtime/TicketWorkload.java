@@ -3,6 +3,7 @@ package io.mainstay.kernel.runtime;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.backup.CommitGate;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -54,7 +55,7 @@ final class TicketWorkload implements SimWorkload {
                     9_000,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     TicketMachine.NUMBER,
-                    RpcMethod.Codec.ofFields(FieldWriter::bytes, FieldReader::bytes));
+                    FieldCodec.ofFields(FieldWriter::bytes, FieldReader::bytes));
 
     private final CutChecker cuts = new CutChecker();
     private final Set<Long> executedCalls = new HashSet<>();
@@ -104,7 +105,7 @@ final class TicketWorkload implements SimWorkload {
 
     @Override
     public Command command(int group, long number, RandomGenerator random) {
-        return new Command(MachineId.PROBE, FormatLevel.FIRST, TicketMachine.NUMBER.write(number));
+        return new Command(MachineId.PROBE, FormatLevel.FIRST, TicketMachine.NUMBER.encode(number));
     }
 
     @Override
@@ -172,7 +173,9 @@ final class TicketWorkload implements SimWorkload {
                 .write(
                         1,
                         new EncodedCommand(
-                                FormatLevel.FIRST, TicketMachine.NUMBER.write(nextTicket++), false),
+                                FormatLevel.FIRST,
+                                TicketMachine.NUMBER.encode(nextTicket++),
+                                false),
                         result -> {
                             if (result instanceof Result.Applied) {
                                 pending.merge(host, -1, Integer::sum);
@@ -262,7 +265,7 @@ final class TicketWorkload implements SimWorkload {
         boolean isRemote = service.local(group) == null;
         service.write(
                 group,
-                new EncodedCommand(FormatLevel.FIRST, TicketMachine.NUMBER.write(ticket), false),
+                new EncodedCommand(FormatLevel.FIRST, TicketMachine.NUMBER.encode(ticket), false),
                 result -> {
                     pending.merge(host, -1, Integer::sum);
                     writes.add(new Write(group, ticket, result));

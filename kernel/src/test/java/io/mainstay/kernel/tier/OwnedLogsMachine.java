@@ -2,6 +2,7 @@ package io.mainstay.kernel.tier;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.runtime.SmallMachine;
@@ -38,14 +39,9 @@ final class OwnedLogsMachine extends SmallMachine<OwnedLogsMachine.Item, Long>
                 .flip();
     }
 
-    @Override
-    public MachineId id() {
-        return MachineId.LOGS;
-    }
-
-    @Override
-    public Item decode(int version, ByteBuffer command) {
-        return decode(version, command, 0);
+    /// The methods below decode the commands, because they need an address.
+    OwnedLogsMachine() {
+        super(MachineId.LOGS, FieldCodec.ofFields(null, null));
     }
 
     @Override

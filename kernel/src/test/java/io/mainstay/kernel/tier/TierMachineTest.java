@@ -31,7 +31,7 @@ class TierMachineTest {
         reserve.add(
                 catalog.id(),
                 TierCommand.LEVEL,
-                TierCommand.encode(new TierCommand.Reserve("key")));
+                TierCommand.CODEC.encode(new TierCommand.Reserve("key")));
         machines.apply(0, 0, reserve.toEntry(0), new ArrayList<>(), new ArrayList<>());
         ByteBuffer lagging = snapshot(TierCommand.LEVEL - 1);
         assertThat(lagging).isEqualTo(snapshot(TierCommand.LEVEL));

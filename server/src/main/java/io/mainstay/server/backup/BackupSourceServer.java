@@ -1,12 +1,12 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.platform.Platform;
 
 import org.slf4j.Logger;
@@ -47,9 +47,11 @@ final class BackupSourceServer implements AutoCloseable {
     record Pin(long session, List<Integer> groups) {}
 
     /// @param error empty on success
+    @Encoded
     record Pinned(String error, BackupSource.Size size) {}
 
     /// @param renew false to end the session
+    @Encoded
     record Lease(long session, boolean renew) {}
 
     /// @param ends the end offset of each pinned group in order; empty after the first read
@@ -59,42 +61,31 @@ final class BackupSourceServer implements AutoCloseable {
             new RpcMethod<>(
                     RpcMethod.Numbers.BACKUP_PIN,
                     BackupWaits.TIMEOUT.toMillis(),
-                    Codec.ofFields(
+                    FieldCodec.ofFields(
                             (out, pin) -> pin.groups.forEach(out.number(pin.session)::number),
                             in ->
                                     new Pin(
                                             in.number(),
                                             readRest(in).stream().map(Long::intValue).toList())),
-                    Codec.ofFields(
-                            (out, pinned) ->
-                                    out.text(pinned.error)
-                                            .number(pinned.size.segmentBytes())
-                                            .number(pinned.size.bytes()),
-                            in ->
-                                    new Pinned(
-                                            in.text(),
-                                            new BackupSource.Size(
-                                                    (int) in.number(), in.number()))));
+                    FieldCodec.of(Pinned.class));
 
     /// The response says whether the session exists.
     static final RpcMethod<Lease, Boolean> LEASE =
             new RpcMethod<>(
                     RpcMethod.Numbers.BACKUP_LEASE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.ofFields(
-                            (out, lease) -> out.number(lease.session).flag(lease.renew),
-                            in -> new Lease(in.number(), in.flag())),
-                    Codec.FLAG);
+                    FieldCodec.of(Lease.class),
+                    FieldCodec.FLAG);
 
     /// The response is empty if the session has ended.
     static final RpcMethod<Read, byte[]> READ =
             new RpcMethod<>(
                     RpcMethod.Numbers.BACKUP_READ,
                     READ_TIMEOUT.toMillis(),
-                    Codec.ofFields(
+                    FieldCodec.ofFields(
                             (out, read) -> read.ends.forEach(out.number(read.session)::number),
                             in -> new Read(in.number(), readRest(in))),
-                    Codec.ofFields(FieldWriter::bytes, FieldReader::bytes));
+                    FieldCodec.BYTES);
 
     /// Pins replicas of this node.
     interface SourceFactory {

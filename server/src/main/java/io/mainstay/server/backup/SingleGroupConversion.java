@@ -50,6 +50,6 @@ record SingleGroupConversion(Map<Integer, Integer> newIds) {
     }
 
     private static void add(Proposal entry, DataGroupCommand command) {
-        entry.add(MachineId.DATA_GROUPS, FormatLevel.V0_3, DataGroupCommand.encode(command));
+        entry.add(MachineId.DATA_GROUPS, FormatLevel.V0_3, DataGroupCommand.CODEC.encode(command));
     }
 }

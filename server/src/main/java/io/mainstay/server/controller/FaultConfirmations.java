@@ -1,5 +1,6 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.kernel.group.sealing.SegmentMaintenance;
 import io.mainstay.kernel.rpc.PeerRpc;
@@ -16,9 +17,8 @@ public final class FaultConfirmations implements ClusterAdmin.Confirmations {
             new RpcMethod<>(
                     RpcMethod.Numbers.ACCEPT_DAMAGE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, group) -> out.number(group), in -> (int) in.number()),
-                    RpcMethod.Codec.FLAG);
+                    FieldCodec.INT,
+                    FieldCodec.FLAG);
 
     private final PeerRpc rpc;
     private final RetentionClock retention;

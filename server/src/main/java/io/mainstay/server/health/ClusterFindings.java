@@ -1,6 +1,7 @@
 package io.mainstay.server.health;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
@@ -38,7 +39,7 @@ public final class ClusterFindings {
             new RpcMethod<>(
                     RpcMethod.Numbers.HEALTH_FINDINGS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(HealthFinding::write, HealthFinding::read),
+                    FieldCodec.of(HealthFinding.class).list(),
                     RpcMethod.ACK);
 
     private record Report(List<HealthFinding> findings, long receivedNanos) {}

@@ -1,11 +1,9 @@
 package io.mainstay.server.health;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.head.base.status.ProblemJson;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,6 +11,7 @@ import java.util.stream.Stream;
 ///
 /// @param count the number of affected objects
 /// @param examples the first of those objects
+@Encoded
 record HealthFinding(
         String code,
         boolean isNodeScoped,
@@ -66,29 +65,5 @@ record HealthFinding(
         String named = examples.isEmpty() ? "" : ": " + String.join(", ", examples);
         String more = count > examples.size() ? " and " + (count - examples.size()) + " more" : "";
         return new ProblemJson(code, prefix + problem + named + more, advice);
-    }
-
-    static void write(FieldWriter out, List<HealthFinding> findings) {
-        out.number(findings.size());
-        for (HealthFinding each : findings) {
-            out.text(each.code).flag(each.isNodeScoped).text(each.problem).text(each.advice);
-            out.number(each.count).number(each.examples.size());
-            each.examples.forEach(out::text);
-        }
-    }
-
-    static List<HealthFinding> read(FieldReader in) {
-        List<HealthFinding> findings = new ArrayList<>();
-        for (int remaining = in.count(6); remaining > 0; remaining--) {
-            findings.add(
-                    new HealthFinding(
-                            in.text(),
-                            in.flag(),
-                            in.text(),
-                            in.text(),
-                            in.number(),
-                            Stream.generate(in::text).limit(in.count(1)).toList()));
-        }
-        return findings;
     }
 }

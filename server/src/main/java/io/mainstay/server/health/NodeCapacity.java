@@ -1,7 +1,7 @@
 package io.mainstay.server.health;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.platform.Disk;
@@ -18,8 +18,11 @@ import java.lang.management.OperatingSystemMXBean;
 /// @param busyPercent the one-minute load average as a percentage of the CPU count; above 100, work
 ///     is queuing. 0 if the system does not report it
 /// @param acceptsReplicas whether the node may host data replicas
+@Encoded
 public record NodeCapacity(
         long freeBytes, long journalBytes, int busyPercent, boolean acceptsReplicas) {
+
+    public static final FieldCodec<NodeCapacity> CODEC = FieldCodec.of(NodeCapacity.class);
 
     /// Used for a node of an earlier release.
     public static final NodeCapacity UNKNOWN = new NodeCapacity(-1, 0, 0, false);
@@ -40,13 +43,5 @@ public record NodeCapacity(
                 (long) journalStats.segments() * journalStats.segmentBytes() + sealedBytes,
                 (int) Math.round(100 * load / system.getAvailableProcessors()),
                 acceptsReplicas);
-    }
-
-    void write(FieldWriter out) {
-        out.number(freeBytes).number(journalBytes).number(busyPercent).flag(acceptsReplicas);
-    }
-
-    static NodeCapacity read(FieldReader in) {
-        return new NodeCapacity(in.number(), in.number(), (int) in.number(), in.flag());
     }
 }

@@ -32,23 +32,26 @@ record NodeReport(
 
     ByteBuffer write() {
         FieldWriter out = new FieldWriter(1_000);
-        RaftGroupReport.write(groups, out);
+        RaftGroupReport.CODEC.writeAll(out, groups);
         out.number(wallMs).number(writtenBytes.size());
         writtenBytes.forEach((group, bytes) -> out.number(group).number(bytes));
-        capacity.write(out);
+        NodeCapacity.CODEC.write(out, capacity);
         return out.finish();
     }
 
     static NodeReport read(ByteBuffer response) {
         FieldReader in = new FieldReader(response);
-        List<RaftGroupReport> groups = RaftGroupReport.read(in);
+        List<RaftGroupReport> groups = RaftGroupReport.CODEC.readAll(in);
         long wallMs = in.hasMore() ? in.number() : 0;
         Map<Integer, Long> bytes = new TreeMap<>();
         for (int remaining = in.hasMore() ? in.count(2) : 0; remaining > 0; remaining--) {
             bytes.put((int) in.number(), in.number());
         }
         return new NodeReport(
-                groups, wallMs, bytes, in.hasMore() ? NodeCapacity.read(in) : NodeCapacity.UNKNOWN);
+                groups,
+                wallMs,
+                bytes,
+                in.hasMore() ? NodeCapacity.CODEC.read(in) : NodeCapacity.UNKNOWN);
     }
 
     /// Estimates how far the node's clock is ahead, assuming that it responded halfway through the

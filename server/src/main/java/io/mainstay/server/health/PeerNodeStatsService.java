@@ -1,11 +1,8 @@
 package io.mainstay.server.health;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.NodeStatus.Resources;
 import io.mainstay.head.base.PeerNodeStats;
-import io.mainstay.head.base.ProcessStats;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.FormatLevel;
@@ -27,9 +24,8 @@ public final class PeerNodeStatsService implements PeerNodeStats {
             new RpcMethod<>(
                     RpcMethod.Numbers.NODE_USAGE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.FLAG,
-                    RpcMethod.Codec.ofFields(
-                            PeerNodeStatsService::write, PeerNodeStatsService::read));
+                    FieldCodec.FLAG,
+                    FieldCodec.of(Usage.class));
 
     private final MonitoredNode core;
     private final PeerRpc rpc;
@@ -92,61 +88,5 @@ public final class PeerNodeStatsService implements PeerNodeStats {
                             usages.get(other.node())));
         }
         return members;
-    }
-
-    private static void write(FieldWriter out, Usage usage) {
-        out.number(usage.pid())
-                .number(usage.uptimeMs())
-                .number(usage.processors())
-                .number(usage.connections())
-                .number(usage.maxConnections());
-        Resources resources = usage.resources();
-        out.number(resources.memoryUsedBytes())
-                .number(resources.memoryLimitBytes())
-                .flag(resources.memoryLow());
-        out.number(resources.diskFreeBytes())
-                .number(resources.diskLimitBytes())
-                .flag(resources.diskLow());
-        ProcessStats process = usage.process();
-        out.number(process.openFiles())
-                .number(process.maxFiles())
-                .number(process.threads())
-                .number(process.maxThreads())
-                .number(process.loadAverage())
-                .number(process.gcCount())
-                .number(process.collectedBytes())
-                .number(process.journalBytes())
-                .number(process.syncs())
-                .number(process.syncNanos());
-        ProcessStats.Memory memory = process.memory();
-        out.number(memory.heap())
-                .number(memory.heapCommitted())
-                .number(memory.code())
-                .number(memory.buffers())
-                .number(memory.resident());
-    }
-
-    private static Usage read(FieldReader in) {
-        return new Usage(
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                new Resources(
-                        in.number(), in.number(), in.flag(), in.number(), in.number(), in.flag()),
-                new ProcessStats(
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        in.number(),
-                        new ProcessStats.Memory(
-                                in.number(), in.number(), in.number(), in.number(), in.number())));
     }
 }

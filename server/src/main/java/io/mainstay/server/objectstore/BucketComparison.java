@@ -1,8 +1,9 @@
 package io.mainstay.server.objectstore;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.ObjectStore;
 import io.mainstay.platform.Platform;
@@ -28,6 +29,7 @@ public final class BucketComparison {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// @param nonce the content of the object
+    @Encoded
     record Probe(String key, long nonce) {}
 
     /// The response is false only if the node certainly has another place.
@@ -35,10 +37,8 @@ public final class BucketComparison {
             new RpcMethod<>(
                     RpcMethod.Numbers.OBJECT_STORE_PROBE,
                     10_000,
-                    Codec.ofFields(
-                            (out, probe) -> out.text(probe.key).number(probe.nonce),
-                            in -> new Probe(in.text(), in.number())),
-                    Codec.FLAG);
+                    FieldCodec.of(Probe.class),
+                    FieldCodec.FLAG);
 
     private final @Nullable ObjectStore store;
     private final PeerRpc rpc;

@@ -39,8 +39,8 @@ public final class JoinFormats {
                 GoldenFormat.of(
                         "peer/join-request",
                         JoinRequest.class,
-                        JoinRequest::encode,
-                        JoinRequest::decode),
+                        JoinRequest.CODEC::encode,
+                        JoinRequest.CODEC::decode),
                 GoldenFormat.of(
                         "peer/removal-request",
                         String.class,

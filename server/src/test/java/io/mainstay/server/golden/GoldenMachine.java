@@ -1,5 +1,7 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -17,6 +19,16 @@ record GoldenMachine<C>(Supplier<StateMachine<C, ?>> factory, GoldenFormat<C> co
 
     private static final long FIRST_TIME_MS = 1_700_000_000_000L;
     private static final long ENTRY_BYTES = 4_096;
+
+    /// A machine whose commands are `@Encoded`.
+    static <C> GoldenMachine<C> of(Supplier<StateMachine<C, ?>> factory, Class<C> type) {
+        return of(factory, type, FieldCodec.of(type));
+    }
+
+    static <C> GoldenMachine<C> of(
+            Supplier<StateMachine<C, ?>> factory, Class<C> type, Codec<C> codec) {
+        return of(factory, type, codec::encode, codec::levelOf);
+    }
 
     static <C> GoldenMachine<C> of(
             Supplier<StateMachine<C, ?>> factory,

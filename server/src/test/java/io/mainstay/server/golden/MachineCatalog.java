@@ -4,18 +4,14 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
-import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.command.SigningKeyCommand;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.configuration.command.DocumentCommand;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.coordination.command.CoordinationCommand;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.gateway.command.GatewayCommand;
-import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.state.GatewayMachine;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.MemberCommand;
@@ -34,23 +30,18 @@ import io.mainstay.kernel.tier.TierCommand;
 import io.mainstay.kernel.tier.TierMachine;
 import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.service.KeyspaceInternals;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.rocketmq.pop.state.CursorKey;
-import io.mainstay.rocketmq.pop.state.PopCodecs;
 import io.mainstay.rocketmq.pop.state.PopCommand;
 import io.mainstay.rocketmq.pop.state.PopMachine;
 import io.mainstay.topics.command.AclCommand;
@@ -58,11 +49,11 @@ import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.GroupSettingCommand;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.command.QueueLockCommand;
 import io.mainstay.topics.command.QuotaCommand;
 import io.mainstay.topics.command.ShareCommand;
 import io.mainstay.topics.command.TopicMetadataCommand;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.state.AclsMachine;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
@@ -76,7 +67,6 @@ import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
@@ -84,6 +74,7 @@ import io.mainstay.transactions.job.state.ScheduledJobMachine;
 import io.mainstay.transactions.lock.command.RowLockCommand;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 import io.mainstay.transactions.state.TransactionMachine;
+import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.state.MessageTopicMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
@@ -99,26 +90,14 @@ final class MachineCatalog {
                             PlacementCommand.class,
                             PlacementCommand::encode,
                             _ -> PlacementCommand.LEVEL),
-                    GoldenMachine.of(
-                            MembersMachine::new,
-                            MemberCommand.class,
-                            MemberCommand::encode,
-                            MemberCommand::level),
-                    GoldenMachine.of(
-                                    () -> new DataGroupsMachine(() -> 2),
-                                    DataGroupCommand.class,
-                                    DataGroupCommand::encode,
-                                    _ -> DataGroupCommand.LEVEL)
+                    GoldenMachine.of(MembersMachine::new, MemberCommand.class),
+                    GoldenMachine.of(() -> new DataGroupsMachine(() -> 2), DataGroupCommand.class)
                             .withExamples(
                                     List.of(
                                             new DataGroupCommand.Adopt(1, 0, List.of(1, 2, 3), 2),
                                             new DataGroupCommand.Assign(1, 1, List.of(1, 2, 4), 4),
                                             new DataGroupCommand.Create(3, 1, List.of(4), 4))),
-                    GoldenMachine.of(
-                                    TierMachine::new,
-                                    TierCommand.class,
-                                    TierCommand::encode,
-                                    _ -> TierCommand.LEVEL)
+                    GoldenMachine.of(TierMachine::new, TierCommand.class)
                             .withExamples(
                                     List.of(
                                             new TierCommand.Reserve("c/1"),
@@ -128,11 +107,7 @@ final class MachineCatalog {
                                                     new RemoteSegment(
                                                             "c/2", 10, 90, 2, 100, -3, 1_000)),
                                             new TierCommand.Evict(new OwnerId(5, 7), 90))),
-                    GoldenMachine.of(
-                                    AccessMachine::new,
-                                    AccessCommand.class,
-                                    AccessCommandCodec::encode,
-                                    AccessCommandCodec::level)
+                    GoldenMachine.of(AccessMachine::new, AccessCommand.class, AccessCommand.CODEC)
                             .withExamples(
                                     List.of(
                                             new AccessCommand.PutNetworkRules(
@@ -145,17 +120,10 @@ final class MachineCatalog {
                                             new AccessCommand.PutUser("root", Role.ADMIN, "hash"),
                                             new AccessCommand.PutAccessKey(
                                                     "orders", "root", "secret-key"))),
-                    GoldenMachine.of(
-                                    () -> new RegistryMachine(_ -> {}),
-                                    RegistryCommand.class,
-                                    RegistryCommandCodec::encode,
-                                    RegistryCommandCodec::levelOf)
+                    GoldenMachine.of(() -> new RegistryMachine(_ -> {}), RegistryCommand.class)
                             .withExamples(RegistryExamples.COMMANDS),
                     GoldenMachine.of(
-                            () -> new TopologyMachine(() -> new SlotMap(2)),
-                            TopologyCommand.class,
-                            TopologyCommandCodec::encode,
-                            TopologyCommandCodec::levelOf),
+                            () -> new TopologyMachine(() -> new SlotMap(2)), TopologyCommand.class),
                     GoldenMachine.of(
                             QueueMachine::new,
                             QueueCommand.class,
@@ -163,9 +131,7 @@ final class MachineCatalog {
                             QueueCommandCodec::version),
                     GoldenMachine.of(
                                     () -> new CoordinationMachine((_, _) -> {}),
-                                    CoordinationCommand.class,
-                                    CoordinationCommandCodec::encode,
-                                    CoordinationCommandCodec::levelOf)
+                                    CoordinationCommand.class)
                             .withExamples(
                                     List.of(
                                             new CoordinationCommand.InNamespace(
@@ -178,24 +144,14 @@ final class MachineCatalog {
                                                             "visits", 3),
                                                     "team",
                                                     10))),
-                    GoldenMachine.of(
-                            GatewayMachine::new,
-                            GatewayCommand.class,
-                            GatewayCommandCodec::encode,
-                            _ -> GatewayCommandCodec.LEVEL),
-                    GoldenMachine.of(
-                                    DocumentMachine::new,
-                                    DocumentCommand.class,
-                                    DocumentCommandCodec::encode,
-                                    _ -> DocumentCommandCodec.LEVEL)
+                    GoldenMachine.of(GatewayMachine::new, GatewayCommand.class),
+                    GoldenMachine.of(DocumentMachine::new, DocumentCommand.class)
                             .withExamples(DocumentExamples.ALL),
                     GoldenMachine.of(
                                     () ->
                                             new TransactionMachine(
                                                     new GlobalTransactionView(), _ -> {}),
-                                    GlobalTransactionCommand.class,
-                                    TransactionCommandCodec::encode,
-                                    TransactionCommandCodec::level)
+                                    GlobalTransactionCommand.class)
                             .withExamples(
                                     List.of(
                                             new GlobalTransactionCommand.Prepare(
@@ -207,11 +163,7 @@ final class MachineCatalog {
                                                             "",
                                                             "",
                                                             List.of())))),
-                    GoldenMachine.of(
-                                    PopMachine::new,
-                                    PopCommand.class,
-                                    PopCodecs.COMMAND::write,
-                                    _ -> PopCodecs.LEVEL)
+                    GoldenMachine.of(PopMachine::new, PopCommand.class)
                             .withExamples(
                                     List.of(
                                             new PopCommand.Seek(
@@ -228,31 +180,13 @@ final class MachineCatalog {
                                                     List.of(10L),
                                                     List.of(new PopCommand.Parked(12, 3, 9)),
                                                     List.of()))),
-                    GoldenMachine.of(
-                            RowLockMachine::new,
-                            RowLockCommand.class,
-                            RowLockCommand::encode,
-                            _ -> RowLockCommand.LEVEL),
-                    GoldenMachine.of(
-                            ScheduledJobMachine::new,
-                            ScheduledJobCommand.class,
-                            ScheduledJobCommand::encode,
-                            ScheduledJobCommand::levelOf),
-                    GoldenMachine.of(
-                            MessageTopicMachine::new,
-                            io.mainstay.transactions.topic.command.MessageTopicCommand.class,
-                            io.mainstay.transactions.topic.command.MessageTopicCommand::encode,
-                            _ -> io.mainstay.transactions.topic.command.MessageTopicCommand.LEVEL),
-                    GoldenMachine.of(
-                            DiscrepancyMachine::new,
-                            DiscrepancyCommand.class,
-                            DiscrepancyCommand::encode,
-                            _ -> DiscrepancyCommand.LEVEL),
+                    GoldenMachine.of(RowLockMachine::new, RowLockCommand.class),
+                    GoldenMachine.of(ScheduledJobMachine::new, ScheduledJobCommand.class),
+                    GoldenMachine.of(MessageTopicMachine::new, MessageTopicCommand.class),
+                    GoldenMachine.of(DiscrepancyMachine::new, DiscrepancyCommand.class),
                     GoldenMachine.of(
                             () -> new TopicsMachine(() -> new SlotMap(2)),
-                            TopicMetadataCommand.class,
-                            TopicMetadataCommandCodec::encode,
-                            TopicMetadataCommandCodec::level),
+                            TopicMetadataCommand.class),
                     GoldenMachine.of(
                             () -> new PartitionsMachine(BlockStore.NONE),
                             PartitionCommand.class,
@@ -264,57 +198,18 @@ final class MachineCatalog {
                             ConsumerGroupCommand::encode,
                             ConsumerGroupCommand::level),
                     GoldenMachine.of(
-                            ProducerTransactionsMachine::new,
-                            io.mainstay.topics.command.ProducerTransactionCommand.class,
-                            io.mainstay.topics.command.ProducerTransactionCommand::encode,
-                            io.mainstay.topics.command.ProducerTransactionCommand::level),
-                    GoldenMachine.of(
-                            AclsMachine::new,
-                            AclCommand.class,
-                            AclCommand::encode,
-                            _ -> AclCommand.LEVEL),
-                    GoldenMachine.of(
-                            QuotasMachine::new,
-                            QuotaCommand.class,
-                            QuotaCommand::encode,
-                            _ -> QuotaCommand.LEVEL),
-                    GoldenMachine.of(
-                            KeyspaceGroupMachine::new,
-                            KeyspaceGroupSeed.class,
-                            KeyspaceGroupSeed::encode,
-                            _ -> KeyspaceGroupSeed.LEVEL),
-                    GoldenMachine.of(
-                                    () -> new KeyspaceMachine(1 << 20),
-                                    KeyspaceCommand.class,
-                                    KeyspaceCommandCodec::encode,
-                                    KeyspaceCommandCodec::levelOf)
+                            ProducerTransactionsMachine::new, ProducerTransactionCommand.class),
+                    GoldenMachine.of(AclsMachine::new, AclCommand.class),
+                    GoldenMachine.of(QuotasMachine::new, QuotaCommand.class),
+                    GoldenMachine.of(KeyspaceGroupMachine::new, KeyspaceGroupSeed.class),
+                    GoldenMachine.of(() -> new KeyspaceMachine(1 << 20), KeyspaceCommand.class)
                             .withExamples(KeyspaceInternals.EXAMPLES),
-                    GoldenMachine.of(
-                            SigningKeyMachine::new,
-                            SigningKeyCommand.class,
-                            SigningKeyCommand::encode,
-                            _ -> SigningKeyCommand.LEVEL),
-                    GoldenMachine.of(
-                            SharesMachine::new,
-                            ShareCommand.class,
-                            ShareCommand::encode,
-                            _ -> ShareCommand.LEVEL),
-                    GoldenMachine.of(
-                            QueueLocksMachine::new,
-                            QueueLockCommand.class,
-                            QueueLockCommand::encode,
-                            _ -> QueueLockCommand.LEVEL),
-                    GoldenMachine.of(
-                                    MqttMachine::new,
-                                    MqttCommand.class,
-                                    MqttCommandCodec::encode,
-                                    MqttCommandCodec::levelOf)
+                    GoldenMachine.of(SigningKeyMachine::new, SigningKeyCommand.class),
+                    GoldenMachine.of(SharesMachine::new, ShareCommand.class),
+                    GoldenMachine.of(QueueLocksMachine::new, QueueLockCommand.class),
+                    GoldenMachine.of(MqttMachine::new, MqttCommand.class)
                             .withExamples(MqttExamples.COMMANDS),
-                    GoldenMachine.of(
-                            GroupSettingsMachine::new,
-                            GroupSettingCommand.class,
-                            GroupSettingCommand::encode,
-                            _ -> GroupSettingCommand.LEVEL));
+                    GoldenMachine.of(GroupSettingsMachine::new, GroupSettingCommand.class));
 
     private MachineCatalog() {}
 }

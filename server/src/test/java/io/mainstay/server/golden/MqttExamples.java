@@ -7,7 +7,6 @@ import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
 import io.mainstay.messaging.mqtt.command.VhostId;
-import io.mainstay.messaging.mqtt.service.MqttStore;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,8 +27,8 @@ final class MqttExamples {
             GoldenFormat.generic(
                     "peer/mqtt-reply",
                     BatchReply.class,
-                    MqttStore.REPLY::write,
-                    MqttStore.REPLY::read);
+                    BatchReply.CODEC::encode,
+                    BatchReply.CODEC::decode);
 
     static final List<MqttCommand> COMMANDS =
             List.of(

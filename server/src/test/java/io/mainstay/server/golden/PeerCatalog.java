@@ -1,5 +1,6 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.common.codec.Codec;
 import io.mainstay.coordination.service.CoordinationFormats;
 import io.mainstay.head.gateway.GatewayFormats;
 import io.mainstay.kernel.cluster.JoinFormats;
@@ -93,7 +94,7 @@ final class PeerCatalog {
         return "peer/call-" + number + "-request";
     }
 
-    private static <T> GoldenFormat<T> format(String name, Type type, RpcMethod.Codec<T> form) {
-        return GoldenFormat.generic(name, type, form::write, form::read);
+    private static <T> GoldenFormat<T> format(String name, Type type, Codec<T> form) {
+        return GoldenFormat.generic(name, type, form::encode, form::decode);
     }
 }

@@ -18,8 +18,8 @@ public final class NodeFormats {
                     GoldenFormat.of(
                             "peer/node-vitals",
                             NodeVitals.class,
-                            NodeVitals::encode,
-                            NodeVitals::decode));
+                            NodeVitals.CODEC::encode,
+                            NodeVitals.CODEC::decode));
 
     private NodeFormats() {}
 }

@@ -23,7 +23,6 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -284,12 +283,7 @@ class ReplicasTest {
                 new TopologyCommand.DeclareSingleReplicaQueue(
                         2, new TopologyChange.DeclareQueue("/", "fast", true, false, "", oneCopy));
         new CommandWriter<>(two.groups().meta(), MachineId.TOPOLOGY, 1 << 20)
-                .write(
-                        new EncodedCommand(
-                                TopologyCommandCodec.levelOf(released),
-                                TopologyCommandCodec.encode(released),
-                                false),
-                        _ -> {});
+                .write(EncodedCommand.of(TopologyCommand.CODEC, released, false), _ -> {});
         await().atMost(TIMEOUT)
                 .until(() -> messaging(two).topology().view().vhost("/").queue("fast") != null);
         QueueView queue = declare(two, "fast", oneCopy);

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.server.golden.GoldenFormat;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.MessageTopicOutcome;
@@ -13,15 +14,17 @@ import java.util.List;
 public final class TransactionFormats {
     public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    reply("transactions", TransactionOutcome.class, ReplyCodecs.TRANSACTION),
-                    reply("row-locks", RowLocks.LockOutcome.class, ReplyCodecs.LOCK),
-                    reply("jobs", JobOutcome.class, ReplyCodecs.JOB),
-                    reply("message-topics", MessageTopicOutcome.class, ReplyCodecs.TOPIC));
+                    reply("transactions", TransactionOutcome.class, TransactionOutcome.CODEC),
+                    reply(
+                            "row-locks",
+                            RowLocks.LockOutcome.class,
+                            FieldCodec.of(RowLocks.LockOutcome.class)),
+                    reply("jobs", JobOutcome.class, JobOutcome.CODEC),
+                    reply("message-topics", MessageTopicOutcome.class, MessageTopicOutcome.CODEC));
 
     private TransactionFormats() {}
 
-    private static <T> GoldenFormat<T> reply(
-            String machine, Class<T> type, RpcMethod.Codec<T> codec) {
-        return GoldenFormat.of("peer/reply-" + machine, type, codec::write, codec::read);
+    private static <T> GoldenFormat<T> reply(String machine, Class<T> type, Codec<T> codec) {
+        return GoldenFormat.of("peer/reply-" + machine, type, codec::encode, codec::decode);
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.outbound.IpNetwork;
 
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.List;
 ///
 /// @param network a CIDR block, as [#normalize] returns it
 /// @param namespace the home of these clients, and the only namespace that they may use
+@Encoded
 public record NetworkRule(ClientProtocol protocol, String network, Role role, String namespace) {
 
     /// Returns the one spelling of a CIDR block or address.

@@ -1,10 +1,12 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.NumberedEnum;
+
 import org.jspecify.annotations.Nullable;
 
 /// The role of a user; [Authorizer] has its permissions. The numbers are stored on disk and must
 /// never be reused.
-public enum Role {
+public enum Role implements NumberedEnum {
     /// May do everything, including user management.
     ADMIN(1),
     /// May read and change everything except users.
@@ -24,6 +26,7 @@ public enum Role {
     }
 
     /// Returns the number stored on disk (one byte).
+    @Override
     public int number() {
         return number;
     }

@@ -5,6 +5,14 @@ import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.FieldOrder;
+import io.mainstay.common.codec.Since;
+import io.mainstay.common.codec.Tag;
+import io.mainstay.kernel.group.FormatLevel;
 
 import java.util.List;
 import java.util.Map;
@@ -12,13 +20,24 @@ import java.util.Set;
 
 /// A change to users, tokens, namespaces or ports. Secrets are hashed beforehand, so the raft log never
 /// contains a password or token. It does contain the secrets of access keys.
+@Encoded
+@Since(AccessCommand.LEVEL)
 public sealed interface AccessCommand {
+
+    /// The format level of the first of these commands.
+    int LEVEL = FormatLevel.FIRST;
+
+    Codec<AccessCommand> CODEC =
+            FieldCodec.of(AccessCommand.class)
+                    .using(AccessFieldWriter::new, AccessFieldReader::new);
 
     /// Creates or updates a user. An existing user keeps its namespaces; a new user is
     /// unrestricted.
     ///
     /// @param passwordHash Argon2id in its standard string format; if empty, the user must exist
     ///     and keeps its password
+    @Tag(1)
+    @FieldOrder({"role", "name", "passwordHash"})
     record PutUser(String name, Role role, String passwordHash) implements AccessCommand {}
 
     /// Creates or updates a user and sets its namespaces.
@@ -26,6 +45,8 @@ public sealed interface AccessCommand {
     /// @param namespaces the namespaces that the user is restricted to, sorted and distinct; empty
     ///     if unrestricted
     /// @param passwordHash as in [PutUser]
+    @Tag(6)
+    @FieldOrder({"role", "name", "namespaces", "passwordHash"})
     record PutRestrictedUser(String name, Role role, List<String> namespaces, String passwordHash)
             implements AccessCommand {
         public PutRestrictedUser {
@@ -36,6 +57,7 @@ public sealed interface AccessCommand {
     /// Sets the namespaces of an existing user. Role and password are unchanged.
     ///
     /// @param namespaces as in [PutRestrictedUser]
+    @Tag(7)
     record PutNamespaces(String name, List<String> namespaces) implements AccessCommand {
         public PutNamespaces {
             namespaces = List.copyOf(namespaces);
@@ -45,6 +67,7 @@ public sealed interface AccessCommand {
     /// Sets the password of an existing user. The role is unchanged.
     ///
     /// @param passwordHash as in [PutUser]
+    @Tag(5)
     record PutPassword(String name, String passwordHash) implements AccessCommand {}
 
     /// Like [PutMessagingUser], but creating a user closes the whole node. Occurs only in logs
@@ -52,6 +75,7 @@ public sealed interface AccessCommand {
     ///
     /// @param tags distinct, in the order given
     /// @param passwordHash never empty
+    @Tag(8)
     record PutTaggedUser(String name, List<String> tags, String passwordHash)
             implements AccessCommand {
         public PutTaggedUser {
@@ -64,6 +88,7 @@ public sealed interface AccessCommand {
     ///
     /// @param tags distinct, in the order given
     /// @param passwordHash never empty
+    @Tag(10)
     record PutMessagingUser(String name, List<String> tags, String passwordHash)
             implements AccessCommand {
         public PutMessagingUser {
@@ -72,7 +97,9 @@ public sealed interface AccessCommand {
     }
 
     /// Like [PutMessagingUser], but the role is CLIENT whatever the tags are, unless the current
-    /// role already maps to the same tags. Since 0.3.0.
+    /// role already maps to the same tags.
+    @Tag(13)
+    @Since(FormatLevel.V0_3)
     record PutVhostUser(String name, List<String> tags, String passwordHash)
             implements AccessCommand {
         public PutVhostUser {
@@ -80,7 +107,10 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Like [PutRestrictedUser] followed by [PutHome], as one change. Since 0.3.0.
+    /// Like [PutRestrictedUser] followed by [PutHome], as one change.
+    @Tag(14)
+    @Since(FormatLevel.V0_3)
+    @FieldOrder({"role", "name", "namespaces", "home", "passwordHash"})
     record PutUserWithHome(
             String name, Role role, List<String> namespaces, String home, String passwordHash)
             implements AccessCommand {
@@ -89,31 +119,39 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Sets the home of an existing user, and creates that namespace if it is missing. Since 0.3.0.
+    /// Sets the home of an existing user, and creates that namespace if it is missing.
+    @Tag(15)
+    @Since(FormatLevel.V0_3)
     record PutHome(String name, String home) implements AccessCommand {}
 
-    /// Creates a namespace if it is missing, and sets some of its quotas. Since 0.3.0.
+    /// Creates a namespace if it is missing, and sets some of its quotas.
     ///
     /// @param quotas [Quota#UNLIMITED] removes a quota
-    record CreateOrUpdateNamespace(String name, Map<Quota, Long> quotas) implements AccessCommand {
+    @Tag(16)
+    @Since(FormatLevel.V0_3)
+    record CreateOrUpdateNamespace(String name, @CodedBy(QuotasCodec.class) Map<Quota, Long> quotas)
+            implements AccessCommand {
         public CreateOrUpdateNamespace {
             quotas = Map.copyOf(quotas);
         }
     }
 
-    /// Since 0.3.0.
+    @Tag(17)
+    @Since(FormatLevel.V0_3)
     record RemoveNamespace(String name) implements AccessCommand {}
 
-    /// Adds or replaces network rules. Since 0.3.0.
+    /// Adds or replaces network rules.
+    @Tag(18)
+    @Since(FormatLevel.V0_3)
     record PutNetworkRules(List<NetworkRule> rules) implements AccessCommand {
         public PutNetworkRules {
             rules = List.copyOf(rules);
         }
     }
 
-    /// Since 0.3.0.
-    ///
     /// @param networks empty to remove all rules of the protocols
+    @Tag(19)
+    @Since(FormatLevel.V0_3)
     record RemoveNetworkRules(List<ClientProtocol> protocols, List<String> networks)
             implements AccessCommand {
         public RemoveNetworkRules {
@@ -123,14 +161,16 @@ public sealed interface AccessCommand {
     }
 
     /// Makes the ports require credentials.
-    record ClosePorts(Set<AuthPort> ports) implements AccessCommand {
+    @Tag(11)
+    record ClosePorts(@CodedBy(PortsCodec.class) Set<AuthPort> ports) implements AccessCommand {
         public ClosePorts {
             ports = Set.copyOf(ports);
         }
     }
 
     /// Allows anonymous access on the ports, even after more users are created.
-    record OpenPorts(Set<AuthPort> ports) implements AccessCommand {
+    @Tag(12)
+    record OpenPorts(@CodedBy(PortsCodec.class) Set<AuthPort> ports) implements AccessCommand {
         public OpenPorts {
             ports = Set.copyOf(ports);
         }
@@ -138,16 +178,22 @@ public sealed interface AccessCommand {
 
     /// Replaces `oldHash` with a stronger hash of the same password. Has no effect if the user's
     /// hash has changed in the meantime.
+    @Tag(9)
     record UpgradeHash(String name, String oldHash, String newHash) implements AccessCommand {}
 
+    @Tag(2)
     record RemoveUser(String name) implements AccessCommand {}
 
     /// @param digest SHA-256 of the token, 64 hexadecimal digits
+    @Tag(3)
     record PutToken(String user, String label, String digest) implements AccessCommand {}
 
+    @Tag(4)
     record RemoveToken(String user, String label) implements AccessCommand {}
 
-    /// Creates an access key, or replaces its secret. Since 0.3.0.
+    /// Creates an access key, or replaces its secret.
+    @Tag(20)
+    @Since(FormatLevel.V0_3)
     record PutAccessKey(String id, String user, String secret) implements AccessCommand {
         /// Omits the secret.
         @Override
@@ -156,6 +202,20 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Since 0.3.0.
+    @Tag(21)
+    @Since(FormatLevel.V0_3)
     record RemoveAccessKey(String id) implements AccessCommand {}
+
+    /// Whether the command is accepted while the disk is full.
+    default boolean freesSpace() {
+        return switch (this) {
+            case RemoveUser _,
+                    RemoveToken _,
+                    RemoveNamespace _,
+                    RemoveNetworkRules _,
+                    RemoveAccessKey _ ->
+                    true;
+            default -> false;
+        };
+    }
 }

@@ -1,5 +1,5 @@
 /// The commands that change users, as written to the raft log of `meta`. Start with
-/// [AccessCommand]; [AccessCommandCodec] encodes it.
+/// [AccessCommand].
 @NullMarked
 package io.mainstay.access.command;
 

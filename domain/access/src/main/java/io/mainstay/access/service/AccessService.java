@@ -20,7 +20,6 @@ import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
-import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.AccessSizes;
 import io.mainstay.access.view.AccessView;
@@ -575,9 +574,9 @@ public final class AccessService implements AccessControl {
             return;
         }
         commands.submit(
-                AccessCommandCodec.level(command),
-                AccessCommandCodec.encode(command),
-                AccessCommandCodec.freesSpace(command),
+                AccessCommand.CODEC.levelOf(command),
+                AccessCommand.CODEC.encode(command),
+                command.freesSpace(),
                 done);
     }
 

@@ -15,7 +15,6 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Secrets;
 
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -58,9 +57,9 @@ final class LoginTokenSigner implements LoginTokens {
         } else if (!keys.key().isEmpty()) {
             issued.accept(sign(stored, expiresAtMs));
         } else {
-            ByteBuffer command = new SigningKeyCommand(Secrets.text(KEY_BYTES)).encode();
+            var command = new SigningKeyCommand(Secrets.text(KEY_BYTES));
             commands.write(
-                    new EncodedCommand(SigningKeyCommand.LEVEL, command, false),
+                    EncodedCommand.of(SigningKeyCommand.CODEC, command, false),
                     result -> {
                         switch (result) {
                             case Result.Applied<Boolean> _ ->

@@ -35,13 +35,13 @@ import io.mainstay.access.command.AccessCommand.RemoveNetworkRules;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
-import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -90,7 +90,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     @Override
     public AccessCommand decode(int version, ByteBuffer command) {
-        return AccessCommandCodec.decode(version, command);
+        return EncodedCommand.decode(AccessCommand.CODEC, version, command);
     }
 
     @Override

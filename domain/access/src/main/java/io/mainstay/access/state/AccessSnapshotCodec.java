@@ -2,17 +2,25 @@ package io.mainstay.access.state;
 
 import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
-import io.mainstay.access.command.AccessFieldCodec;
+import io.mainstay.access.command.AccessFieldReader;
+import io.mainstay.access.command.AccessFieldWriter;
+import io.mainstay.access.command.PortsCodec;
+import io.mainstay.access.command.QuotasCodec;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.FieldCodec;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +53,8 @@ final class AccessSnapshotCodec {
     private static final int VERSION_WITHOUT_RULES = 6;
     private static final int VERSION_WITHOUT_KEYS = 7;
 
+    private static final FieldCodec<NetworkRule> RULE_CODEC = FieldCodec.of(NetworkRule.class);
+
     private AccessSnapshotCodec() {}
 
     /// Returns the lowest version that can represent the state.
@@ -70,54 +80,55 @@ final class AccessSnapshotCodec {
             SortedMap<String, AccessKey> accessKeys) {
         int version = writtenVersion(namespaces, rules, accessKeys);
         boolean hasNamespaces = version > VERSION_WITHOUT_NAMESPACES;
-        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-        AccessFieldCodec.number(out, revision);
+        FieldWriter out = new AccessFieldWriter(FieldWriter.TYPICAL_BYTES);
+        FieldCodec.FIXED_LONG.write(out, revision);
         for (UserRecord user : users.values()) {
-            out.write(1);
-            out.write(user.role().number());
-            AccessFieldCodec.string(out, user.name());
-            AccessFieldCodec.string(out, user.passwordHash());
-            AccessFieldCodec.number(out, user.createdMs());
-            AccessFieldCodec.number(out, user.changedMs());
-            out.write(user.tokens().size());
+            out.flag(true);
+            out.number(user.role().number());
+            out.text(user.name());
+            out.text(user.passwordHash());
+            FieldCodec.FIXED_LONG.write(out, user.createdMs());
+            FieldCodec.FIXED_LONG.write(out, user.changedMs());
+            out.count(user.tokens().size());
             user.tokens()
                     .forEach(
                             (label, digest) -> {
-                                AccessFieldCodec.string(out, label);
-                                AccessFieldCodec.string(out, digest);
+                                out.text(label);
+                                out.text(digest);
                             });
-            AccessFieldCodec.strings(out, user.namespaces());
-            AccessFieldCodec.strings(out, user.tags());
+            FieldCodec.TEXT.writeAll(out, user.namespaces());
+            FieldCodec.TEXT.writeAll(out, user.tags());
             if (hasNamespaces) {
-                AccessFieldCodec.string(out, user.home());
+                out.text(user.home());
             }
         }
-        out.write(0);
-        AccessFieldCodec.ports(out, ports.closed());
-        AccessFieldCodec.ports(out, ports.keptOpen());
+        out.flag(false);
+        PortsCodec.write(out, ports.closed());
+        PortsCodec.write(out, ports.keptOpen());
         if (hasNamespaces) {
             namespaces.forEach(
                     (name, quotas) -> {
-                        out.write(1);
-                        AccessFieldCodec.string(out, name);
-                        AccessFieldCodec.quotas(out, quotas);
+                        out.flag(true);
+                        out.text(name);
+                        QuotasCodec.write(out, quotas);
                     });
-            out.write(0);
+            out.flag(false);
         }
         if (version > VERSION_WITHOUT_RULES) {
-            AccessFieldCodec.rules(out, rules.all());
+            RULE_CODEC.writeAll(out, rules.all());
         }
         if (version > VERSION_WITHOUT_KEYS) {
             for (AccessKey key : accessKeys.values()) {
-                out.write(1);
-                AccessFieldCodec.string(out, key.id());
-                AccessFieldCodec.string(out, key.user());
-                AccessFieldCodec.string(out, key.secret());
-                AccessFieldCodec.number(out, key.changedMs());
+                out.flag(true);
+                out.text(key.id());
+                out.text(key.user());
+                out.text(key.secret());
+                FieldCodec.FIXED_LONG.write(out, key.changedMs());
             }
-            out.write(0);
+            out.flag(false);
         }
-        return out.toByteArray();
+        int size = out.bytesWritten();
+        return Arrays.copyOf(out.finish().array(), size);
     }
 
     /// The contents of a snapshot other than the users, namespaces and access keys.
@@ -126,7 +137,7 @@ final class AccessSnapshotCodec {
     /// Decodes a snapshot into the three maps, which must be empty.
     static Metadata decode(
             int version,
-            ByteBuffer in,
+            ByteBuffer bytes,
             SortedMap<String, UserRecord> users,
             SortedMap<String, Map<Quota, Long>> storedNamespaces,
             SortedMap<String, AccessKey> accessKeys) {
@@ -134,21 +145,22 @@ final class AccessSnapshotCodec {
                 version >= 1 && version <= VERSION,
                 "Unsupported access snapshot version %d",
                 version);
-        long revision = in.getLong();
-        while (in.get() != 0) {
-            Role role = AccessFieldCodec.role(in);
-            String name = AccessFieldCodec.string(in);
-            String hash = AccessFieldCodec.string(in);
-            long createdMs = in.getLong();
-            long changedMs = in.getLong();
-            int count = in.get() & 0xff;
+        FieldReader in = new AccessFieldReader(bytes);
+        long revision = FieldCodec.FIXED_LONG.read(in);
+        while (in.flag()) {
+            Role role = NumberedEnum.of(Role.class, in.number());
+            String name = in.text();
+            String hash = in.text();
+            long createdMs = FieldCodec.FIXED_LONG.read(in);
+            long changedMs = FieldCodec.FIXED_LONG.read(in);
+            int count = in.count(1);
             SortedMap<String, String> tokens = new TreeMap<>();
             for (int i = 0; i < count; i++) {
-                tokens.put(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+                tokens.put(in.text(), in.text());
             }
-            List<String> namespaces = version == 1 ? List.of() : AccessFieldCodec.strings(in);
-            List<String> tags = version <= 2 ? List.of() : AccessFieldCodec.strings(in);
-            String home = version <= 5 ? NamespaceName.DEFAULT : AccessFieldCodec.string(in);
+            List<String> namespaces = version == 1 ? List.of() : FieldCodec.TEXT.readAll(in);
+            List<String> tags = version <= 2 ? List.of() : FieldCodec.TEXT.readAll(in);
+            String home = version <= 5 ? NamespaceName.DEFAULT : in.text();
             users.put(
                     name,
                     new UserRecord(
@@ -168,22 +180,17 @@ final class AccessSnapshotCodec {
                     users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll(),
                     NetworkRules.NONE);
         }
-        PortAuthPolicy ports =
-                new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
-        while (version > VERSION_WITHOUT_NAMESPACES && in.get() != 0) {
-            storedNamespaces.put(AccessFieldCodec.string(in), AccessFieldCodec.quotas(in));
+        PortAuthPolicy ports = new PortAuthPolicy(PortsCodec.read(in), PortsCodec.read(in));
+        while (version > VERSION_WITHOUT_NAMESPACES && in.flag()) {
+            storedNamespaces.put(in.text(), QuotasCodec.read(in));
         }
         NetworkRules rules =
                 version > VERSION_WITHOUT_RULES
-                        ? new NetworkRules(AccessFieldCodec.rules(in))
+                        ? new NetworkRules(RULE_CODEC.readAll(in))
                         : NetworkRules.NONE;
-        while (version > VERSION_WITHOUT_KEYS && in.get() != 0) {
+        while (version > VERSION_WITHOUT_KEYS && in.flag()) {
             AccessKey key =
-                    new AccessKey(
-                            AccessFieldCodec.string(in),
-                            AccessFieldCodec.string(in),
-                            AccessFieldCodec.string(in),
-                            in.getLong());
+                    new AccessKey(in.text(), in.text(), in.text(), FieldCodec.FIXED_LONG.read(in));
             accessKeys.put(key.id(), key);
         }
         return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports, rules);

@@ -6,26 +6,18 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.SmallMachine;
 
-import java.nio.ByteBuffer;
-
 /// Stores the key that signs login tokens, in `meta`. A reply says whether the command has set it.
 public final class SigningKeyMachine extends SmallMachine<SigningKeyCommand, Boolean> {
     private String key = "";
     private volatile String publishedKey = "";
 
+    public SigningKeyMachine() {
+        super(MachineId.SIGNING_KEY, SigningKeyCommand.CODEC);
+    }
+
     /// Returns the key, which is empty until the first login. Any thread.
     public String key() {
         return publishedKey;
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.SIGNING_KEY;
-    }
-
-    @Override
-    public SigningKeyCommand decode(int version, ByteBuffer command) {
-        return SigningKeyCommand.decode(version, command);
     }
 
     @Override

@@ -35,9 +35,11 @@ import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
-import io.mainstay.access.command.AccessCommandCodec;
-import io.mainstay.access.command.AccessFieldCodec;
+import io.mainstay.access.command.AccessFieldWriter;
 import io.mainstay.access.view.UserRecord;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +62,7 @@ class AccessMachineTest {
         offset++;
         AccessCommand read =
                 machine.decode(
-                        AccessCommandCodec.level(command), AccessCommandCodec.encode(command));
+                        AccessCommand.CODEC.levelOf(command), AccessCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
         AccessOutcome outcome = machine.apply(offset, offset * 10, read).reply();
         machine.publish(offset);
@@ -398,13 +400,13 @@ class AccessMachineTest {
 
     /// A version 4 snapshot has only the first three ports.
     private static Set<AuthPort> closedAfterVersion4(int closed, int keptOpen) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AccessFieldCodec.number(out, 7);
-        out.write(0);
-        out.write(closed);
-        out.write(keptOpen);
+        FieldWriter out = new AccessFieldWriter(64);
+        FieldCodec.FIXED_LONG.write(out, 7L);
+        out.number(0);
+        out.number(closed);
+        out.number(keptOpen);
         AccessMachine machine = new AccessMachine();
-        machine.restore(4, ByteBuffer.wrap(out.toByteArray()));
+        machine.restore(4, out.finish());
         machine.publish(0);
         return machine.view().ports().closed();
     }
@@ -425,20 +427,20 @@ class AccessMachineTest {
         apply(fromLog, new PutTaggedUser("guest", List.of("administrator"), "h"));
         assertThat(fromLog.view().ports().closed()).isEqualTo(ALL);
 
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AccessFieldCodec.number(out, 7);
-        out.write(1);
-        out.write(Role.ADMIN.number());
-        AccessFieldCodec.string(out, "guest");
-        AccessFieldCodec.string(out, "hash");
-        AccessFieldCodec.number(out, 10);
-        AccessFieldCodec.number(out, 20);
-        out.write(0);
-        AccessFieldCodec.strings(out, List.of());
-        AccessFieldCodec.strings(out, List.of("administrator"));
-        out.write(0);
+        FieldWriter out = new AccessFieldWriter(64);
+        FieldCodec.FIXED_LONG.write(out, 7L);
+        out.number(1);
+        out.number(Role.ADMIN.number());
+        out.text("guest");
+        out.text("hash");
+        FieldCodec.FIXED_LONG.write(out, 10L);
+        FieldCodec.FIXED_LONG.write(out, 20L);
+        out.number(0);
+        FieldCodec.TEXT.writeAll(out, List.of());
+        FieldCodec.TEXT.writeAll(out, List.of("administrator"));
+        out.number(0);
         AccessMachine fromSnapshot = new AccessMachine();
-        fromSnapshot.restore(3, ByteBuffer.wrap(out.toByteArray()));
+        fromSnapshot.restore(3, out.finish());
         fromSnapshot.publish(0);
         assertThat(fromSnapshot.view().ports().closed()).isEqualTo(ALL);
     }
@@ -446,19 +448,19 @@ class AccessMachineTest {
     /// The snapshot format without tags.
     @Test
     void readsVersion2Snapshot() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AccessFieldCodec.number(out, 7);
-        out.write(1);
-        out.write(Role.SERVICE.number());
-        AccessFieldCodec.string(out, "shop");
-        AccessFieldCodec.string(out, "hash");
-        AccessFieldCodec.number(out, 10);
-        AccessFieldCodec.number(out, 20);
-        out.write(0);
-        AccessFieldCodec.strings(out, List.of("a"));
-        out.write(0);
+        FieldWriter out = new AccessFieldWriter(64);
+        FieldCodec.FIXED_LONG.write(out, 7L);
+        out.number(1);
+        out.number(Role.SERVICE.number());
+        out.text("shop");
+        out.text("hash");
+        FieldCodec.FIXED_LONG.write(out, 10L);
+        FieldCodec.FIXED_LONG.write(out, 20L);
+        out.number(0);
+        FieldCodec.TEXT.writeAll(out, List.of("a"));
+        out.number(0);
         AccessMachine machine = new AccessMachine();
-        machine.restore(2, ByteBuffer.wrap(out.toByteArray()));
+        machine.restore(2, out.finish());
         machine.publish(0);
         assertThat(machine.view().users().get("shop"))
                 .extracting(UserRecord::namespaces, UserRecord::tags)
@@ -469,20 +471,20 @@ class AccessMachineTest {
     /// The snapshot format without namespace restrictions.
     @Test
     void readsVersion1Snapshot() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AccessFieldCodec.number(out, 7);
-        out.write(1);
-        out.write(Role.ADMIN.number());
-        AccessFieldCodec.string(out, "root");
-        AccessFieldCodec.string(out, "hash");
-        AccessFieldCodec.number(out, 10);
-        AccessFieldCodec.number(out, 20);
-        out.write(1);
-        AccessFieldCodec.string(out, "ci");
-        AccessFieldCodec.string(out, "digest");
-        out.write(0);
+        FieldWriter out = new AccessFieldWriter(64);
+        FieldCodec.FIXED_LONG.write(out, 7L);
+        out.number(1);
+        out.number(Role.ADMIN.number());
+        out.text("root");
+        out.text("hash");
+        FieldCodec.FIXED_LONG.write(out, 10L);
+        FieldCodec.FIXED_LONG.write(out, 20L);
+        out.number(1);
+        out.text("ci");
+        out.text("digest");
+        out.number(0);
         AccessMachine machine = new AccessMachine();
-        machine.restore(1, ByteBuffer.wrap(out.toByteArray()));
+        machine.restore(1, out.finish());
         machine.publish(0);
         assertThat(machine.view().revision()).isEqualTo(7);
         assertThat(machine.view().tokens())
@@ -492,12 +494,17 @@ class AccessMachineTest {
 
     @Test
     void malformedCommandFailsCheck() {
-        assertThatThrownBy(() -> AccessCommandCodec.decode(1, ByteBuffer.wrap(new byte[] {99})))
+        assertThatThrownBy(
+                        () ->
+                                EncodedCommand.decode(
+                                        AccessCommand.CODEC, 1, ByteBuffer.wrap(new byte[] {99})))
                 .hasMessageContaining("kind 99");
         assertThatThrownBy(
                         () ->
-                                AccessCommandCodec.decode(
-                                        1, ByteBuffer.wrap(new byte[] {2, 127, 127, 1})))
+                                EncodedCommand.decode(
+                                        AccessCommand.CODEC,
+                                        1,
+                                        ByteBuffer.wrap(new byte[] {2, 127, 127, 1})))
                 .hasMessageContaining("32639 bytes, remaining 1");
     }
 

@@ -2,6 +2,10 @@ package io.mainstay.configuration.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+
 import org.jspecify.annotations.Nullable;
 
 import java.security.MessageDigest;
@@ -10,6 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /// The bytes of a document, exactly as published. Immutable.
+@CodedBy(DocumentContent.class)
 public final class DocumentContent {
     public static final DocumentContent EMPTY = of("");
 
@@ -29,6 +34,14 @@ public final class DocumentContent {
 
     public static DocumentContent of(String text) {
         return wrap(text.getBytes(UTF_8));
+    }
+
+    public static void write(FieldWriter out, DocumentContent content) {
+        out.bytes(content.bytes);
+    }
+
+    public static DocumentContent read(FieldReader in) {
+        return wrap(in.bytes());
     }
 
     /// Returns the array itself, which the caller must not modify.

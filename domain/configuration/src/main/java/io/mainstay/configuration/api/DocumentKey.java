@@ -1,6 +1,8 @@
 package io.mainstay.configuration.api;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// written.
 ///
 /// @param name Nacos's `dataId`
+@Encoded
 public record DocumentKey(String namespace, String group, String name)
         implements Comparable<DocumentKey> {
+
+    public static final FieldCodec<DocumentKey> CODEC = FieldCodec.of(DocumentKey.class);
+
     public static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
     /// Returns an error message, or `null` if the key is valid.

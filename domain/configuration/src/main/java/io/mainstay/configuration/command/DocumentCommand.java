@@ -1,15 +1,29 @@
 package io.mainstay.configuration.command;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Since;
+import io.mainstay.common.codec.Tag;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.configuration.api.Precondition;
+import io.mainstay.kernel.group.FormatLevel;
 
 import java.util.List;
 
 /// A change of documents. The methods of `Documents` describe the effects.
+@Encoded
+@Since(DocumentCommand.LEVEL)
 public sealed interface DocumentCommand {
+
+    /// The format level of the first of these commands.
+    int LEVEL = FormatLevel.V0_3;
+
+    FieldCodec<DocumentCommand> CODEC = FieldCodec.of(DocumentCommand.class);
+
+    @Tag(1)
     record Publish(
             List<DocumentDraft> drafts,
             boolean skipConflicts,
@@ -17,10 +31,12 @@ public sealed interface DocumentCommand {
             StorageBounds bounds)
             implements DocumentCommand {}
 
+    @Tag(2)
     record Remove(
             DocumentKey key, Precondition precondition, DocumentAuthor author, StorageBounds bounds)
             implements DocumentCommand {}
 
+    @Tag(3)
     record Rollback(
             DocumentKey key,
             long revision,
@@ -29,9 +45,11 @@ public sealed interface DocumentCommand {
             StorageBounds bounds)
             implements DocumentCommand {}
 
+    @Tag(4)
     record EndGray(DocumentKey key, String grayName, DocumentAuthor author, StorageBounds bounds)
             implements DocumentCommand {}
 
+    @Tag(5)
     record PromoteGray(
             DocumentKey key,
             String grayName,
@@ -40,10 +58,13 @@ public sealed interface DocumentCommand {
             StorageBounds bounds)
             implements DocumentCommand {}
 
+    @Tag(6)
     record PutTitle(NamespaceTitle title) implements DocumentCommand {}
 
+    @Tag(7)
     record RemoveNamespace(String namespace) implements DocumentCommand {}
 
     /// Raises the revision to the entry's time after a restore, past the revisions that were lost.
+    @Tag(8)
     record SkipRevisions() implements DocumentCommand {}
 }

@@ -14,7 +14,6 @@ import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentPermissions;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.command.DocumentCommand;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -141,7 +140,7 @@ public final class ConfigurationDomain implements Domain {
     }
 
     private boolean isFinalized() {
-        return context.placement().placement().level() >= DocumentCommandCodec.LEVEL;
+        return context.placement().placement().level() >= DocumentCommand.LEVEL;
     }
 
     private String nodeName(int node) {

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.service;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
@@ -42,6 +43,7 @@ final class DocumentListenerTable {
     private static final int MAX_KEY_CHARS = 1024;
 
     /// A client and the MD5 that it last reported.
+    @Encoded
     record ClientVersion(DocumentClient client, String md5) {}
 
     private final Supplier<DocumentView> views;

@@ -26,7 +26,6 @@ import io.mainstay.configuration.command.DocumentCommand.PutTitle;
 import io.mainstay.configuration.command.DocumentCommand.Remove;
 import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
 import io.mainstay.configuration.command.DocumentCommand.Rollback;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.service.DocumentReadBarrier.Freshness;
 import io.mainstay.configuration.state.DocumentMachine;
@@ -37,7 +36,6 @@ import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Clock;
 
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -243,15 +241,16 @@ final class DocumentService implements Documents {
             counted.accept(rejected);
             return;
         }
-        ByteBuffer bytes = DocumentCommandCodec.encode(command);
-        if (bytes.remaining() > writer.maxCommandBytes()) {
+        // The other commands are small, and a bad release must be reversible on a full disk.
+        boolean mayUseDiskReserve = !(command instanceof Publish || command instanceof PutTitle);
+        EncodedCommand encoded =
+                EncodedCommand.of(DocumentCommand.CODEC, command, mayUseDiskReserve);
+        if (encoded.bytes().remaining() > writer.maxCommandBytes()) {
             counted.accept(DocumentValidator.batchTooLarge());
             return;
         }
-        // The other commands are small, and a bad release must be reversible on a full disk.
-        boolean mayUseDiskReserve = !(command instanceof Publish || command instanceof PutTitle);
         writer.write(
-                new EncodedCommand(DocumentCommandCodec.LEVEL, bytes, mayUseDiskReserve),
+                encoded,
                 result ->
                         counted.accept(
                                 result.orElse(

@@ -1,17 +1,11 @@
 package io.mainstay.configuration.service;
 
-import static io.mainstay.configuration.command.DocumentFieldCodec.readList;
-import static io.mainstay.configuration.command.DocumentFieldCodec.readMap;
-import static io.mainstay.configuration.command.DocumentFieldCodec.writeList;
-import static io.mainstay.configuration.command.DocumentFieldCodec.writeMap;
-
-import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.configuration.api.Document;
-import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.ListenerReport;
-import io.mainstay.configuration.command.DocumentFieldCodec;
 import io.mainstay.configuration.service.DocumentListenerTable.ClientVersion;
 import io.mainstay.configuration.view.DocumentEntry;
 import io.mainstay.configuration.view.DocumentView;
@@ -35,15 +29,18 @@ final class ListenerReporter {
     private static final int MAX_CLIENTS_PER_NODE = 1_000;
 
     /// @param total includes the clients that were left out
+    @Encoded
     record NodeListeners(List<ClientVersion> clients, int total) {}
+
+    private static final FieldCodec<ClientVersion> CLIENT_CODEC =
+            FieldCodec.of(ClientVersion.class);
 
     static final RpcMethod<DocumentKey, NodeListeners> LISTENERS =
             new RpcMethod<>(
                     RpcMethod.Numbers.DOCUMENT_LISTENERS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            DocumentFieldCodec::writeKey, DocumentFieldCodec::readKey),
-                    RpcMethod.Codec.ofFields(ListenerReporter::write, ListenerReporter::read));
+                    DocumentKey.CODEC,
+                    FieldCodec.of(NodeListeners.class));
 
     private final DocumentListenerTable table;
     private final Supplier<DocumentView> views;
@@ -79,7 +76,7 @@ final class ListenerReporter {
         List<ClientVersion> listed = new ArrayList<>();
         FieldWriter encoded = new FieldWriter(256);
         for (ClientVersion one : all) {
-            writeClient(encoded, one);
+            CLIENT_CODEC.write(encoded, one);
             if (listed.size() == MAX_CLIENTS_PER_NODE
                     || encoded.bytesWritten() > PeerRpc.MAX_BYTES / 2) {
                 break;
@@ -125,27 +122,5 @@ final class ListenerReporter {
 
     private static boolean has(ClientVersion client, @Nullable Document version) {
         return client.md5().equals(version == null ? "" : version.md5());
-    }
-
-    private static void write(FieldWriter out, NodeListeners listeners) {
-        writeList(out, listeners.clients(), ListenerReporter::writeClient);
-        out.number(listeners.total());
-    }
-
-    private static NodeListeners read(FieldReader in) {
-        return new NodeListeners(readList(in, ListenerReporter::readClient), (int) in.number());
-    }
-
-    private static void writeClient(FieldWriter out, ClientVersion one) {
-        DocumentClient client = one.client();
-        out.text(client.protocol()).text(client.address()).text(client.application());
-        writeMap(out, client.labels(), FieldWriter::text);
-        out.text(one.md5());
-    }
-
-    private static ClientVersion readClient(FieldReader in) {
-        return new ClientVersion(
-                new DocumentClient(in.text(), in.text(), in.text(), readMap(in, FieldReader::text)),
-                in.text());
     }
 }

@@ -18,10 +18,10 @@ import io.mainstay.configuration.command.DocumentCommand.Remove;
 import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
 import io.mainstay.configuration.command.DocumentCommand.Rollback;
 import io.mainstay.configuration.command.DocumentCommand.SkipRevisions;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.view.DocumentView;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
@@ -53,7 +53,7 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Docu
 
     @Override
     public DocumentCommand decode(int version, ByteBuffer command) {
-        return DocumentCommandCodec.decode(version, command);
+        return EncodedCommand.decode(DocumentCommand.CODEC, version, command);
     }
 
     @Override

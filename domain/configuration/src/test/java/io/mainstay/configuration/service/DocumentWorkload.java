@@ -16,7 +16,6 @@ import io.mainstay.configuration.api.DocumentPermissions;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.DocumentCommand;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.configuration.state.RandomDocumentCommands;
@@ -90,9 +89,7 @@ final class DocumentWorkload implements SimWorkload {
         DocumentCommand command =
                 RandomDocumentCommands.next(random, machines.get(1).view().revision());
         return new Command(
-                MachineId.DOCUMENTS,
-                DocumentCommandCodec.LEVEL,
-                DocumentCommandCodec.encode(command));
+                MachineId.DOCUMENTS, DocumentCommand.LEVEL, DocumentCommand.CODEC.encode(command));
     }
 
     @Override

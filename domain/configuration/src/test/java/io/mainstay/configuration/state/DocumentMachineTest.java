@@ -26,7 +26,6 @@ import io.mainstay.configuration.command.DocumentCommand.Publish;
 import io.mainstay.configuration.command.DocumentCommand.Remove;
 import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
 import io.mainstay.configuration.command.DocumentCommand.Rollback;
-import io.mainstay.configuration.command.DocumentCommandCodec;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.view.DocumentView;
 
@@ -47,7 +46,7 @@ class DocumentMachineTest {
 
     private static DocumentOutcome apply(DocumentMachine target, DocumentCommand command) {
         DocumentCommand decoded =
-                target.decode(DocumentCommandCodec.LEVEL, DocumentCommandCodec.encode(command));
+                target.decode(DocumentCommand.LEVEL, DocumentCommand.CODEC.encode(command));
         DocumentOutcome outcome = target.apply(1, 1_000, decoded).reply();
         target.publish(1);
         return outcome;

@@ -1,5 +1,7 @@
 package io.mainstay.coordination.api;
 
+import io.mainstay.common.codec.Biased;
+import io.mainstay.common.codec.Tag;
 import io.mainstay.coordination.tree.Acl;
 
 import org.jspecify.annotations.Nullable;
@@ -13,16 +15,22 @@ public sealed interface ZnodeChange {
     String path();
 
     /// @param ttlMs the TTL for TTL modes, otherwise 0
+    @Tag(1)
     record Create(String path, byte @Nullable [] data, List<Acl> acl, CreateMode mode, long ttlMs)
             implements ZnodeChange {}
 
     /// @param version the expected version, or -1 for any
-    record Delete(String path, int version) implements ZnodeChange {}
+    @Tag(2)
+    record Delete(String path, @Biased(1) int version) implements ZnodeChange {}
 
-    record SetData(String path, byte @Nullable [] data, int version) implements ZnodeChange {}
+    @Tag(3)
+    record SetData(String path, byte @Nullable [] data, @Biased(1) int version)
+            implements ZnodeChange {}
 
-    record SetAcl(String path, List<Acl> acl, int version) implements ZnodeChange {}
+    @Tag(4)
+    record SetAcl(String path, List<Acl> acl, @Biased(1) int version) implements ZnodeChange {}
 
     /// Changes nothing, and fails if the znode has a different version.
-    record CheckVersion(String path, int version) implements ZnodeChange {}
+    @Tag(5)
+    record CheckVersion(String path, @Biased(1) int version) implements ZnodeChange {}
 }

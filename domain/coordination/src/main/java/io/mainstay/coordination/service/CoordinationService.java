@@ -24,7 +24,6 @@ import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.state.NamespaceState;
 import io.mainstay.coordination.tree.Acl;
@@ -275,8 +274,8 @@ public final class CoordinationService implements Coordination {
     private void proposeAsLeader(CoordinationCommand command, Consumer<Object> done) {
         CoordinationCommand scoped = scope.wrap(command);
         commands.proposeFreeing(
-                CoordinationCommandCodec.levelOf(scoped),
-                CoordinationCommandCodec.encode(scoped),
+                CoordinationCommand.CODEC.levelOf(scoped),
+                CoordinationCommand.CODEC.encode(scoped),
                 done);
     }
 
@@ -292,8 +291,8 @@ public final class CoordinationService implements Coordination {
     private void submitShared(
             CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
         commands.submit(
-                CoordinationCommandCodec.levelOf(command),
-                CoordinationCommandCodec.encode(command),
+                CoordinationCommand.CODEC.levelOf(command),
+                CoordinationCommand.CODEC.encode(command),
                 freesSpace,
                 done);
     }

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.rpc.RpcMethod;
 
 import java.nio.ByteBuffer;
@@ -16,17 +17,17 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
     static final SessionHeartbeatResponse NOT_LEADER =
             new SessionHeartbeatResponse(false, List.of());
 
-    private static final RpcMethod.Codec<List<Long>> REQUEST_CODEC =
-            new RpcMethod.Codec<>() {
+    private static final Codec<List<Long>> REQUEST_CODEC =
+            new Codec<>() {
                 @Override
-                public ByteBuffer write(List<Long> sessions) {
+                public ByteBuffer encode(List<Long> sessions) {
                     ByteBuffer bytes = ByteBuffer.allocate(sessions.size() * Long.BYTES);
                     sessions.forEach(bytes::putLong);
                     return bytes.flip();
                 }
 
                 @Override
-                public List<Long> read(ByteBuffer bytes) {
+                public List<Long> decode(ByteBuffer bytes) {
                     List<Long> sessions = new ArrayList<>();
                     while (bytes.hasRemaining()) {
                         sessions.add(bytes.getLong());
@@ -37,21 +38,21 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 
     /// Encodes a response as one byte (1 if `fromLeader`) followed by the ended sessions. Older
     /// nodes send an empty response.
-    private static final RpcMethod.Codec<SessionHeartbeatResponse> RESPONSE_CODEC =
-            new RpcMethod.Codec<>() {
+    private static final Codec<SessionHeartbeatResponse> RESPONSE_CODEC =
+            new Codec<>() {
                 @Override
-                public ByteBuffer write(SessionHeartbeatResponse response) {
+                public ByteBuffer encode(SessionHeartbeatResponse response) {
                     return ByteBuffer.allocate(1 + response.ended.size() * Long.BYTES)
                             .put((byte) (response.fromLeader ? 1 : 0))
-                            .put(REQUEST_CODEC.write(response.ended))
+                            .put(REQUEST_CODEC.encode(response.ended))
                             .flip();
                 }
 
                 @Override
-                public SessionHeartbeatResponse read(ByteBuffer bytes) {
+                public SessionHeartbeatResponse decode(ByteBuffer bytes) {
                     return bytes.hasRemaining()
                             ? new SessionHeartbeatResponse(
-                                    bytes.get() == 1, REQUEST_CODEC.read(bytes))
+                                    bytes.get() == 1, REQUEST_CODEC.decode(bytes))
                             : new SessionHeartbeatResponse(true, List.of());
                 }
             };

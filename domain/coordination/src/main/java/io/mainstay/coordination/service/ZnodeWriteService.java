@@ -11,7 +11,6 @@ import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -103,7 +102,7 @@ final class ZnodeWriteService {
 
     void write(CommandBatcher.Chain chain, Write write, Consumer<WriteOutcome> done) {
         CoordinationCommand scoped = scope.wrap(write);
-        ByteBuffer command = CoordinationCommandCodec.encode(scoped);
+        ByteBuffer command = CoordinationCommand.CODEC.encode(scoped);
         if (command.remaining() > commands.maxCommandBytes()) {
             reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLargeMessage(command), done);
             return;
@@ -120,7 +119,7 @@ final class ZnodeWriteService {
         }
         commands.submit(
                 chain,
-                CoordinationCommandCodec.levelOf(scoped),
+                CoordinationCommand.CODEC.levelOf(scoped),
                 command,
                 freesSpace(write.changes()),
                 reply -> {
@@ -189,7 +188,7 @@ final class ZnodeWriteService {
 
     void importZnodes(long sourceZxid, List<ImportedZnode> znodes, Consumer<ImportOutcome> done) {
         CoordinationCommand batch = scope.wrap(new Import(sourceZxid, znodes));
-        ByteBuffer command = CoordinationCommandCodec.encode(batch);
+        ByteBuffer command = CoordinationCommand.CODEC.encode(batch);
         if (command.remaining() > commands.maxCommandBytes()) {
             done.accept(new ImportOutcome.Rejected("the batch has " + tooLargeMessage(command)));
             return;
@@ -201,7 +200,7 @@ final class ZnodeWriteService {
             return;
         }
         commands.submit(
-                CoordinationCommandCodec.levelOf(batch),
+                CoordinationCommand.CODEC.levelOf(batch),
                 command,
                 false,
                 reply -> {

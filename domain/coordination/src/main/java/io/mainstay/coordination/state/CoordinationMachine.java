@@ -28,7 +28,6 @@ import io.mainstay.coordination.command.CoordinationCommand.Release;
 import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.TreeListener;
@@ -37,6 +36,7 @@ import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import org.jspecify.annotations.Nullable;
 
@@ -136,13 +136,13 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public CoordinationCommand decode(int version, ByteBuffer command) {
-        return CoordinationCommandCodec.decode(version, command);
+        return EncodedCommand.decode(CoordinationCommand.CODEC, version, command);
     }
 
     /// Only writes are quick. Closing a session is not, because it may delete any number of znodes.
     @Override
     public boolean isCheapToApply(ByteBuffer command) {
-        return CoordinationCommandCodec.isWrite(command);
+        return CoordinationCommand.isWrite(command);
     }
 
     /// Applies a command. The reply is a [SessionOutcome], [WriteOutcome], [ImportOutcome] or

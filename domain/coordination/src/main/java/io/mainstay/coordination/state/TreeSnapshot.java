@@ -4,12 +4,12 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
+import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.TreeBuilder;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeAcl;
-import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
@@ -122,7 +122,7 @@ final class TreeSnapshot {
         out.number(aclIndex == null ? 0 : aclIndex);
         if (aclIndex == null) {
             acls.put(node.acl(), acls.size() + 1);
-            ZnodeAclCodec.write(out, node.acl().entries());
+            Acl.CODEC.writeAll(out, node.acl().entries());
         }
         // A negative owner takes ten bytes, but few znodes have one.
         out.number(node.owner())
@@ -202,7 +202,7 @@ final class TreeSnapshot {
         byte[] data = in.bytesOrNull();
         int aclIndex = (int) in.number();
         if (aclIndex == 0) {
-            ZnodeAcl acl = new ZnodeAcl(ZnodeAclCodec.read(in));
+            ZnodeAcl acl = new ZnodeAcl(Acl.CODEC.readAll(in));
             acls.add(acl.equals(ZnodeAcl.OPEN) ? ZnodeAcl.OPEN : acl);
             aclIndex = acls.size();
         }

@@ -6,7 +6,6 @@ import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.LockView.Holder;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.command.CoordinationCommand;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.MachineId;
@@ -63,8 +62,8 @@ class CoordinationSimulationTest {
             }
             return new Command(
                     MachineId.COORDINATION,
-                    CoordinationCommandCodec.LEVEL,
-                    CoordinationCommandCodec.encode(command));
+                    CoordinationCommand.LEVEL,
+                    CoordinationCommand.CODEC.encode(command));
         }
 
         private static long session(RandomGenerator random) {

@@ -6,7 +6,6 @@ import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 
@@ -38,8 +37,8 @@ final class MachineTestSession {
                         0,
                         timeMs,
                         machine.decode(
-                                CoordinationCommandCodec.LEVEL,
-                                CoordinationCommandCodec.encode(command)))
+                                CoordinationCommand.LEVEL,
+                                CoordinationCommand.CODEC.encode(command)))
                 .reply();
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.gateway.plan;
 
+import io.mainstay.common.codec.Biased;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 public record RouteDefinition(
         String id,
         String uri,
-        int order,
+        @Biased(1L << 31) int order,
         List<Clause> predicates,
         List<Clause> filters,
         SortedMap<String, String> metadata) {

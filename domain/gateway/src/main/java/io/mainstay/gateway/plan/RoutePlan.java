@@ -1,5 +1,8 @@
 package io.mainstay.gateway.plan;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,10 +13,13 @@ import java.util.TreeMap;
 /// @param settings the global settings, flattened: `httpclient.connect-timeout`,
 ///     `globalcors.cors-configurations.[/**].allowedOrigins`
 /// @param routes the routes in declaration order
+@Encoded
 public record RoutePlan(
         List<Clause> defaultFilters,
         SortedMap<String, String> settings,
         List<RouteDefinition> routes) {
+
+    public static final FieldCodec<RoutePlan> CODEC = FieldCodec.of(RoutePlan.class);
 
     public static final RoutePlan EMPTY = new RoutePlan(List.of(), new TreeMap<>(), List.of());
 

@@ -12,7 +12,6 @@ import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.caller.ClientCredentialStore;
 import io.mainstay.gateway.command.GatewayCommand;
 import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
-import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -260,7 +259,7 @@ public final class GatewayService implements Gateway {
     }
 
     private void propose(GatewayCommand command, CompletableFuture<GatewayOutcome> future) {
-        ByteBuffer bytes = GatewayCommandCodec.encode(command);
+        ByteBuffer bytes = GatewayCommand.CODEC.encode(command);
         if (bytes.remaining() > GatewayLimits.MAX_CHANGE_BYTES) {
             future.complete(
                     Rejected.of(
@@ -270,7 +269,7 @@ public final class GatewayService implements Gateway {
             return;
         }
         commands.write(
-                new EncodedCommand(GatewayCommandCodec.LEVEL, bytes, false),
+                new EncodedCommand(GatewayCommand.LEVEL, bytes, false),
                 result -> {
                     GatewayOutcome outcome = outcomeOf(result);
                     if (outcome instanceof Done done) {

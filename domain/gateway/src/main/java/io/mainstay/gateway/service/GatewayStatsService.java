@@ -1,8 +1,7 @@
 package io.mainstay.gateway.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
-import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.gateway.api.BreakerState;
 import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.gateway.api.RouteStats;
@@ -26,7 +25,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Implements [GatewayStats], and serves this node's stats to the others in pages.
 final class GatewayStatsService implements GatewayStats {
@@ -34,6 +32,7 @@ final class GatewayStatsService implements GatewayStats {
     /// Keeps a page within one RPC.
     private static final int PAGE_SIZE = 500;
 
+    @Encoded
     record Entry(String id, boolean isDiscovered, RouteStats stats) {}
 
     /// Returns the routes with traffic whose ids follow the given one, sorted by id.
@@ -41,9 +40,8 @@ final class GatewayStatsService implements GatewayStats {
             new RpcMethod<>(
                     RpcMethod.Numbers.GATEWAY_STATS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(FieldWriter::text, FieldReader::text),
-                    RpcMethod.Codec.ofFields(
-                            GatewayStatsService::write, GatewayStatsService::read));
+                    FieldCodec.TEXT,
+                    FieldCodec.of(Entry.class).list());
 
     private final Supplier<Router> routers;
     private final PeerRpc rpc;
@@ -137,33 +135,5 @@ final class GatewayStatsService implements GatewayStats {
             routes.add(new RouteTraffic(route, router.isDiscovered(route), stats));
         }
         return new Report(router.revision(), routes, missingNodes);
-    }
-
-    private static void write(FieldWriter out, List<Entry> entries) {
-        out.number(entries.size());
-        for (Entry entry : entries) {
-            RouteStats stats = entry.stats;
-            out.text(entry.id).flag(entry.isDiscovered);
-            for (List<Long> counts : List.of(stats.statuses(), stats.latencies())) {
-                out.number(counts.size());
-                counts.forEach(out::number);
-            }
-            out.number(stats.inFlight()).number(stats.retries()).number(stats.breaker().number());
-        }
-    }
-
-    private static List<Entry> read(FieldReader in) {
-        return Stream.generate(() -> new Entry(in.text(), in.flag(), readStats(in)))
-                .limit(in.count(7))
-                .toList();
-    }
-
-    private static RouteStats readStats(FieldReader in) {
-        return new RouteStats(
-                Stream.generate(in::number).limit(in.count(1)).toList(),
-                Stream.generate(in::number).limit(in.count(1)).toList(),
-                in.number(),
-                in.number(),
-                NumberedEnum.of(BreakerState.class, in.number()));
     }
 }

@@ -1,7 +1,6 @@
 package io.mainstay.gateway.service;
 
 import io.mainstay.gateway.api.PlanVersion;
-import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -49,7 +48,7 @@ final class PlanAdmission {
             return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB (their share of memory.state-bytes). Increase the heap on every node"
                     .formatted(added >> 20, versions.size(), stored >> 20, maxBytes >> 20);
         }
-        int planBytes = GatewayCommandCodec.planBytes(plan);
+        int planBytes = RoutePlan.CODEC.encode(plan).remaining();
         return planBytes < GatewayLimits.MAX_PLAN_BYTES
                 ? ""
                 : "Routes too large: they take %,d bytes, allowed: less than %,d"

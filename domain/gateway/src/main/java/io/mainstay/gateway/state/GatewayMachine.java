@@ -13,12 +13,12 @@ import io.mainstay.gateway.command.GatewayCommand.Put;
 import io.mainstay.gateway.command.GatewayCommand.Remove;
 import io.mainstay.gateway.command.GatewayCommand.Replace;
 import io.mainstay.gateway.command.GatewayCommand.Restore;
-import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -53,7 +53,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
     @Override
     public GatewayCommand decode(int version, ByteBuffer command) {
         FormatLevel.requireSupported(version);
-        return GatewayCommandCodec.decode(command);
+        return EncodedCommand.decode(GatewayCommand.CODEC, version, command);
     }
 
     @Override

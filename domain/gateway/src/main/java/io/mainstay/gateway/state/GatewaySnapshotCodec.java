@@ -1,11 +1,10 @@
 package io.mainstay.gateway.state;
 
-import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.gateway.api.PlanVersion;
-import io.mainstay.gateway.command.PlanCodec;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -24,59 +23,61 @@ final class GatewaySnapshotCodec {
     /// The log format level.
     static final int VERSION = 2;
 
+    @Encoded
+    record Snapshot(List<RouteDefinition> routes, List<Version> versions) {}
+
+    record Version(
+            long revision,
+            long atMs,
+            String author,
+            String description,
+            String digest,
+            List<Clause> defaultFilters,
+            SortedMap<String, String> settings,
+            List<Integer> routes) {}
+
+    private static final FieldCodec<Snapshot> CODEC = FieldCodec.of(Snapshot.class);
+
     private GatewaySnapshotCodec() {}
 
     static ByteBuffer encode(List<PlanVersion> versions) {
-        Map<RouteDefinition, Integer> routes = new LinkedHashMap<>();
-        for (PlanVersion version : versions) {
-            version.plan().routes().forEach(route -> routes.putIfAbsent(route, routes.size()));
-        }
-        FieldWriter out = new FieldWriter(1 << 10);
-        out.number(routes.size());
-        routes.keySet().forEach(route -> PlanCodec.write(out, route));
-        out.number(versions.size());
-        for (PlanVersion version : versions) {
-            out.number(version.revision()).number(version.atMs());
-            out.text(version.author()).text(version.description()).text(version.digest());
-            PlanCodec.clauses(out, version.plan().defaultFilters());
-            PlanCodec.stringMap(out, version.plan().settings());
-            out.number(version.plan().routes().size());
-            version.plan()
-                    .routes()
+        Map<RouteDefinition, Integer> indexes = new LinkedHashMap<>();
+        List<Version> stored = new ArrayList<>();
+        for (PlanVersion each : versions) {
+            RoutePlan plan = each.plan();
+            List<Integer> routes = new ArrayList<>();
+            plan.routes()
                     .forEach(
                             route ->
-                                    out.number(Check.present(routes.get(route), "%s", route.id())));
+                                    routes.add(
+                                            indexes.computeIfAbsent(route, _ -> indexes.size())));
+            stored.add(
+                    new Version(
+                            each.revision(),
+                            each.atMs(),
+                            each.author(),
+                            each.description(),
+                            each.digest(),
+                            plan.defaultFilters(),
+                            plan.settings(),
+                            routes));
         }
-        return out.finish();
+        return CODEC.encode(new Snapshot(List.copyOf(indexes.keySet()), stored));
     }
 
     static List<PlanVersion> decode(StoredInput section) {
-        FieldReader in = new FieldReader(section);
-        List<RouteDefinition> routes = new ArrayList<>();
-        for (int remaining = in.count(1); remaining > 0; remaining--) {
-            routes.add(PlanCodec.readRoute(in));
-        }
+        Snapshot snapshot = CODEC.read(new FieldReader(section));
         List<PlanVersion> versions = new ArrayList<>();
-        for (int remaining = in.count(1); remaining > 0; remaining--) {
-            long revision = in.number();
-            long atMs = in.number();
-            String author = in.text();
-            String description = in.text();
-            String digest = in.text();
-            List<Clause> defaultFilters = PlanCodec.clauses(in);
-            SortedMap<String, String> settings = PlanCodec.stringMap(in);
-            List<RouteDefinition> versionRoutes = new ArrayList<>();
-            for (int remainingRoutes = in.count(1); remainingRoutes > 0; remainingRoutes--) {
-                versionRoutes.add(routes.get((int) in.number()));
-            }
+        for (Version each : snapshot.versions) {
+            List<RouteDefinition> routes = each.routes.stream().map(snapshot.routes::get).toList();
             versions.add(
                     new PlanVersion(
-                            revision,
-                            atMs,
-                            author,
-                            description,
-                            digest,
-                            new RoutePlan(defaultFilters, settings, versionRoutes)));
+                            each.revision,
+                            each.atMs,
+                            each.author,
+                            each.description,
+                            each.digest,
+                            new RoutePlan(each.defaultFilters, each.settings, routes)));
         }
         return versions;
     }

@@ -2,7 +2,6 @@ package io.mainstay.gateway.state;
 
 import io.mainstay.gateway.command.GatewayCommand;
 import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
-import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -48,8 +47,8 @@ class GatewaySimulationTest {
         public Command command(int group, long number, RandomGenerator random) {
             return new Command(
                     MachineId.ROUTES,
-                    GatewayCommandCodec.LEVEL,
-                    GatewayCommandCodec.encode(change(number, random)));
+                    GatewayCommand.LEVEL,
+                    GatewayCommand.CODEC.encode(change(number, random)));
         }
 
         private static GatewayCommand change(long number, RandomGenerator random) {

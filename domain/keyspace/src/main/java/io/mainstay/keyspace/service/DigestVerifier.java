@@ -9,7 +9,6 @@ import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Checkpoint;
 import io.mainstay.keyspace.command.KeyspaceCommand.DigestReport;
 import io.mainstay.keyspace.command.KeyspaceCommand.RequestSnapshot;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.state.AppliedEffects;
 import io.mainstay.keyspace.state.KeyspaceState;
 import io.mainstay.platform.Clock;
@@ -129,9 +128,7 @@ final class DigestVerifier {
     private void submit(KeyspaceCommand command) {
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
         proposal.add(
-                MachineId.KEYSPACE,
-                KeyspaceCommandCodec.LEVEL,
-                KeyspaceCommandCodec.encode(command));
+                MachineId.KEYSPACE, KeyspaceCommand.LEVEL, KeyspaceCommand.CODEC.encode(command));
         group.submit(proposal, true);
     }
 

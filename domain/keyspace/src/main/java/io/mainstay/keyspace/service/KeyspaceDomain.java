@@ -24,7 +24,7 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.keyspace.api.KeyspaceStats;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
+import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.platform.Platform;
@@ -167,7 +167,7 @@ public final class KeyspaceDomain implements Domain {
 
         @Override
         public boolean isFinalized() {
-            return context.placement().placement().level() >= KeyspaceCommandCodec.LEVEL;
+            return context.placement().placement().level() >= KeyspaceCommand.LEVEL;
         }
 
         @Override

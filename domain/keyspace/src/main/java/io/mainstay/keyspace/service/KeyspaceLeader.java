@@ -1,7 +1,6 @@
 package io.mainstay.keyspace.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -10,7 +9,6 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.keyspace.state.KeyspaceState;
@@ -29,8 +27,8 @@ final class KeyspaceLeader {
             new RpcMethod<>(
                     RpcMethod.Numbers.KEYSPACE_HEAP,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.FLAG,
-                    RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
+                    FieldCodec.FLAG,
+                    FieldCodec.LONG);
 
     private static final long MAX_AHEAD_MS = 1_000;
     private static final int MIN_EXPIRED_KEYS = 1_000;
@@ -97,9 +95,6 @@ final class KeyspaceLeader {
     }
 
     private void write(KeyspaceCommand command, Consumer<Result<CommandOutcome>> done) {
-        replica.writeAsLeader(
-                new EncodedCommand(
-                        KeyspaceCommandCodec.LEVEL, KeyspaceCommandCodec.encode(command), true),
-                done);
+        replica.writeAsLeader(EncodedCommand.of(KeyspaceCommand.CODEC, command, true), done);
     }
 }

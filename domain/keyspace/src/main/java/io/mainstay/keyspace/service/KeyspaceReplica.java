@@ -6,7 +6,6 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.command.KeyspaceCommand.Execute;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.state.CommandOutcome;
@@ -74,12 +73,12 @@ final class KeyspaceReplica {
             boolean mayUseDiskReserve,
             Consumer<CommandOutcome> done) {
         KeyspaceCommand limited = withinSharedLimit(command);
-        ByteBuffer bytes = KeyspaceCommandCodec.encode(limited);
+        ByteBuffer bytes = KeyspaceCommand.CODEC.encode(limited);
         if (bytes.remaining() > LargeCommands.MAX_BYTES) {
             done.accept(CommandOutcome.of(ClusterErrors.tooLarge(LargeCommands.MAX_BYTES)));
         } else {
             batcher.submit(
-                    chain, KeyspaceCommandCodec.levelOf(limited), bytes, mayUseDiskReserve, done);
+                    chain, KeyspaceCommand.CODEC.levelOf(limited), bytes, mayUseDiskReserve, done);
         }
     }
 

@@ -5,6 +5,7 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.RedisCommands;
 import io.mainstay.keyspace.api.Reply;
@@ -18,7 +19,6 @@ import io.mainstay.keyspace.command.KeyspaceCommand.SetLimit;
 import io.mainstay.keyspace.command.KeyspaceCommand.SetNotifyFlags;
 import io.mainstay.keyspace.command.KeyspaceCommand.SetPolicy;
 import io.mainstay.keyspace.command.KeyspaceCommand.Verification;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.rules.Budget;
 import io.mainstay.keyspace.rules.Execution;
 import io.mainstay.keyspace.view.KeyEntry;
@@ -83,7 +83,7 @@ public final class KeyspaceMachine implements StateMachine<KeyspaceCommand, Comm
 
     @Override
     public KeyspaceCommand decode(int version, ByteBuffer command) {
-        return KeyspaceCommandCodec.decode(version, command);
+        return EncodedCommand.decode(KeyspaceCommand.CODEC, version, command);
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.mainstay.keyspace.api.KeyspaceSession;
 import io.mainstay.keyspace.api.Reply;
 import io.mainstay.keyspace.api.SubscriptionKind;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.state.CommandOutcome;
 import io.mainstay.keyspace.state.KeyspaceMachine;
 import io.mainstay.platform.Platform;
@@ -117,8 +116,8 @@ final class KeyspaceWorkload implements SimWorkload {
         }
         return new Command(
                 MachineId.KEYSPACE,
-                KeyspaceCommandCodec.levelOf(command),
-                KeyspaceCommandCodec.encode(command));
+                KeyspaceCommand.CODEC.levelOf(command),
+                KeyspaceCommand.CODEC.encode(command));
     }
 
     @Override

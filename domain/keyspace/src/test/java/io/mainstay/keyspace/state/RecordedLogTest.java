@@ -10,7 +10,6 @@ import io.mainstay.keyspace.api.Bytes;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.NotifyFlags;
 import io.mainstay.keyspace.command.KeyspaceCommand;
-import io.mainstay.keyspace.command.KeyspaceCommandCodec;
 import io.mainstay.keyspace.rules.RandomRedisCommands;
 import io.mainstay.keyspace.service.PlainCommands;
 import io.mainstay.keyspace.view.Keyspace;
@@ -141,7 +140,7 @@ class RecordedLogTest {
                 new PrintStream(
                         new GZIPOutputStream(Files.newOutputStream(LOG)), false, ISO_8859_1)) {
             for (KeyspaceCommand command : commands) {
-                ByteBuffer bytes = KeyspaceCommandCodec.encode(command);
+                ByteBuffer bytes = KeyspaceCommand.CODEC.encode(command);
                 out.println(
                         HexFormat.of().formatHex(bytes.array(), 0, bytes.limit())
                                 + " "

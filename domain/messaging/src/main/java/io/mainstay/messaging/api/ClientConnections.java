@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public interface ClientConnections {
     /// @param name in RabbitMQ's format: `127.0.0.1:40000 -> 127.0.0.1:5672`
     /// @param state `running`, `flow` (publishing is briefly throttled so that consumers catch up),
     ///     `blocked` (by a memory or disk alarm) or `closing`
+    @Encoded
     record ConnectionInfo(
             String name,
             String user,
@@ -109,6 +111,7 @@ public interface ClientConnections {
 
     /// @param active false while another consumer is the queue's single active consumer
     /// @param nextOffset the next offset to deliver to a stream consumer; -1 for other consumers
+    @Encoded
     record ConsumerInfo(
             String tag,
             String queue,

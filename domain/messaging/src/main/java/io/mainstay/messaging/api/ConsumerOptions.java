@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.messaging.message.MessageHeaders;
 
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param grouped whether messages with the same [#GROUP_HEADER] go to one such consumer, in order. Has no effect on streams and browsers
 /// @param browsing whether the consumer receives each ready message once without taking it. Its deliveries need no settlement, and only credit and the window limit them
 /// @param singleActive whether the first such consumer receives all messages, while the queue's other consumers stand by
+@Encoded
 public record ConsumerOptions(
         boolean credited,
         String selector,

@@ -1,6 +1,8 @@
 package io.mainstay.messaging.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.Tag;
 
 import org.jspecify.annotations.Nullable;
 
@@ -200,16 +202,22 @@ public interface QueueSession extends AutoCloseable {
     }
 
     /// The start position in a stream.
+    @Encoded
     sealed interface StreamOffset {
+        @Tag(0)
         record First() implements StreamOffset {}
 
+        @Tag(1)
         record Last() implements StreamOffset {}
 
+        @Tag(2)
         record Next() implements StreamOffset {}
 
+        @Tag(3)
         record At(long offset) implements StreamOffset {}
 
         /// @param timeMs Unix time
+        @Tag(4)
         record Since(long timeMs) implements StreamOffset {}
     }
 

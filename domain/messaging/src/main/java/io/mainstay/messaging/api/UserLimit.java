@@ -1,8 +1,14 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+
 import org.jspecify.annotations.Nullable;
 
 /// The per-user limits, with RabbitMQ's names. A negative value means no limit.
+@CodedBy(UserLimit.class)
 public enum UserLimit {
     /// Connections in all virtual hosts.
     MAX_CONNECTIONS("max-connections"),
@@ -29,5 +35,14 @@ public enum UserLimit {
             }
         }
         return null;
+    }
+
+    public static void write(FieldWriter out, UserLimit limit) {
+        out.text(limit.key());
+    }
+
+    public static UserLimit read(FieldReader in) {
+        String key = in.text();
+        return Check.present(of(key), "Unknown user limit '%s'", key);
     }
 }

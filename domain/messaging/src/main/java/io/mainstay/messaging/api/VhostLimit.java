@@ -1,8 +1,14 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+
 import org.jspecify.annotations.Nullable;
 
 /// The limits of a virtual host, with RabbitMQ's names. A negative value means no limit.
+@CodedBy(VhostLimit.class)
 public enum VhostLimit {
     /// Connections to the virtual host, across the cluster.
     MAX_CONNECTIONS("max-connections"),
@@ -29,5 +35,14 @@ public enum VhostLimit {
             }
         }
         return null;
+    }
+
+    public static void write(FieldWriter out, VhostLimit limit) {
+        out.text(limit.key());
+    }
+
+    public static VhostLimit read(FieldReader in) {
+        String key = in.text();
+        return Check.present(of(key), "Unknown vhost limit '%s'", key);
     }
 }

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.message;
 
+import io.mainstay.common.codec.CodedBy;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
@@ -12,6 +14,7 @@ import java.util.Map;
 /// [FieldValue.UnsignedShort] (u), `Integer` (I), [FieldValue.UnsignedInt] (i), `Long` (l, L),
 /// `Float` (f), `Double` (d), `java.math.BigDecimal` (D), `String` (S), [FieldValue.Bytes] (x),
 /// [FieldValue.Timestamp] (T), `java.util.List` (A), `FieldTable` (F) and [FieldValue.Void] (V).
+@CodedBy(FieldTableCodec.class)
 public record FieldTable(Map<String, Object> values) {
 
     public static final FieldTable EMPTY = new FieldTable(Map.of());

@@ -1,5 +1,9 @@
 package io.mainstay.messaging.message;
 
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -117,5 +121,25 @@ public final class FieldTableCodec {
         return new FieldTableException(
                 "unknown field type 0x%02x (allowed: t b B s u I i l L f d D S x T F A V)"
                         .formatted(type & 0xff));
+    }
+
+    /// Writes a table as a field of a command, a snapshot or a peer frame.
+    public static void write(FieldWriter out, FieldTable table) {
+        out.raw(encode(table));
+    }
+
+    /// Reads the output of [#write]. Fails a check if it is malformed.
+    public static FieldTable read(FieldReader in) {
+        int length = in.raw(Integer.BYTES).getInt();
+        ByteBuffer entries = in.raw(length);
+        if (length == 0) {
+            return FieldTable.EMPTY;
+        }
+        try {
+            return decode(
+                    ByteBuffer.allocate(Integer.BYTES + length).putInt(length).put(entries).flip());
+        } catch (FieldTableException e) {
+            throw new Check.InvariantViolation("Malformed field table: " + e.getMessage());
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.mainstay.messaging.message;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -8,6 +11,7 @@ import java.util.List;
 ///
 /// @param expiresMs Unix time, or [#NEVER]
 /// @param origin the id of the publisher's session, for the No Local option; 0 for other protocols
+@Encoded
 public record MqttApplicationMessage(
         String topic,
         byte[] payload,
@@ -16,6 +20,10 @@ public record MqttApplicationMessage(
         long expiresMs,
         long origin,
         Properties properties) {
+
+    public static final FieldCodec<MqttApplicationMessage> CODEC =
+            FieldCodec.of(MqttApplicationMessage.class);
+
     public static final long NEVER = Long.MAX_VALUE;
 
     public record UserProperty(String name, String value) {}

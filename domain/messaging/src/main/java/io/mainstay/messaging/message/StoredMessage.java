@@ -1,5 +1,9 @@
 package io.mainstay.messaging.message;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -12,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 /// ```
 /// Name lengths are one byte, as in AMQP. `properties` holds AMQP's property flags and values in
 /// the format of [MessageProperties#stored]. Immutable; slices share the bytes.
+@CodedBy(StoredMessage.class)
 public final class StoredMessage {
 
     private final ByteBuffer bytes;
@@ -103,5 +108,14 @@ public final class StoredMessage {
             throw new IllegalStateException(
                     "Cannot decode the properties of a stored message", cause);
         }
+    }
+
+    public static void write(FieldWriter out, StoredMessage message) {
+        out.slice(message.bytes());
+    }
+
+    /// Returns a message that shares its bytes with the input.
+    public static StoredMessage read(FieldReader in) {
+        return new StoredMessage(in.slice());
     }
 }

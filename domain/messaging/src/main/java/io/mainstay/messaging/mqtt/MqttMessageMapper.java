@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.message.FieldValue;
@@ -17,7 +19,6 @@ import io.mainstay.messaging.message.MqttApplicationMessage.Properties;
 import io.mainstay.messaging.message.MqttApplicationMessage.UserProperty;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.message.StoredMessage;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
 
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,12 @@ final class MqttMessageMapper {
     private static final int HEADER_VERSION = 1;
     private static final int MAX_FIELD_BYTES = 65_535;
     private static final String REPLY_PREFIX = "/topic/";
+
+    /// The fields of a message other than its topic and payload.
+    @Encoded
+    record Header(int qos, boolean retain, long expiresMs, long origin, Properties properties) {}
+
+    private static final FieldCodec<Header> HEADER_CODEC = FieldCodec.of(Header.class);
 
     private MqttMessageMapper() {}
 
@@ -69,7 +76,14 @@ final class MqttMessageMapper {
             stored.text(Property.EXPIRATION, Long.toString(ttlMs));
         }
         FieldWriter exact = new FieldWriter(48).number(HEADER_VERSION);
-        MqttFields.writeMetadata(exact, message);
+        HEADER_CODEC.write(
+                exact,
+                new Header(
+                        message.qos(),
+                        message.retain(),
+                        message.expiresMs(),
+                        message.origin(),
+                        properties));
         stored.header(MessageHeaders.MQTT, new FieldValue.Bytes(toArray(exact.finish())));
         return new ComposedMessage(
                 TopicFanout.EXCHANGE,
@@ -139,8 +153,17 @@ final class MqttMessageMapper {
             if (in.number() != HEADER_VERSION) {
                 return null;
             }
-            MqttApplicationMessage message = MqttFields.readMetadata(in, topic, payload);
-            return isValid(message.properties()) ? message : null;
+            Header header = HEADER_CODEC.read(in);
+            return isValid(header.properties)
+                    ? new MqttApplicationMessage(
+                            topic,
+                            payload,
+                            header.qos,
+                            header.retain,
+                            header.expiresMs,
+                            header.origin,
+                            header.properties)
+                    : null;
         } catch (Check.InvariantViolation malformed) {
             return null;
         }

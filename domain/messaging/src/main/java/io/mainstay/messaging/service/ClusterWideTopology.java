@@ -1,5 +1,6 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.Topology;
@@ -7,7 +8,6 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,17 +35,7 @@ final class ClusterWideTopology implements Topology {
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_TOPOLOGY,
                     TIMEOUT_MS,
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(Long revision) {
-                            return ByteBuffer.allocate(Long.BYTES).putLong(0, revision);
-                        }
-
-                        @Override
-                        public Long read(ByteBuffer bytes) {
-                            return bytes.getLong();
-                        }
-                    },
+                    FieldCodec.FIXED_LONG,
                     RpcMethod.ACK);
 
     /// Bounds the peer requests that wait on this node. Further requests get no response and time

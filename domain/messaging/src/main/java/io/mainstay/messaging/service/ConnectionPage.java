@@ -1,14 +1,14 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
-import io.mainstay.messaging.topology.command.TopologyFieldReader;
-import io.mainstay.messaging.topology.command.TopologyFieldWriter;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +21,12 @@ import java.util.TreeMap;
 ///
 /// @param more whether further connections follow the last one
 record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
+
+    private static final FieldCodec<ConnectionInfo> INFO_CODEC =
+            FieldCodec.of(ConnectionInfo.class);
+
+    private static final FieldCodec<ConsumerInfo> CONSUMER_CODEC =
+            FieldCodec.of(ConsumerInfo.class);
 
     /// The maximum number of connections collected for one response; roughly as many as fit.
     private static final int MAX_CONNECTIONS = 1_000;
@@ -36,28 +42,8 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_CLIENTS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(String afterId) {
-                            return new TopologyFieldWriter(100).text(afterId).finish();
-                        }
-
-                        @Override
-                        public String read(ByteBuffer bytes) {
-                            return new TopologyFieldReader(bytes).text();
-                        }
-                    },
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(ConnectionPage page) {
-                            return page.write();
-                        }
-
-                        @Override
-                        public ConnectionPage read(ByteBuffer bytes) {
-                            return ConnectionPage.read(new TopologyFieldReader(bytes));
-                        }
-                    });
+                    FieldCodec.TEXT,
+                    FieldCodec.ofFields((out, page) -> page.write(out), ConnectionPage::read));
 
     /// The state of one connection at one point in time.
     record ConnectionSnapshot(String id, ConnectionInfo info, List<ChannelInfo> channels) {}
@@ -88,46 +74,25 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
         return new ConnectionPage(clients, more);
     }
 
-    private ByteBuffer write() {
-        TopologyFieldWriter out = new TopologyFieldWriter(4 << 10);
+    private void write(FieldWriter out) {
         Iterator<ConnectionSnapshot> remaining = clients.iterator();
         while (remaining.hasNext() && out.bytesWritten() < PAGE_BYTES) {
             out.flag(true);
             write(out, remaining.next());
         }
         out.flag(false).flag(remaining.hasNext() || more);
-        return out.finish();
     }
 
-    private static ConnectionPage read(TopologyFieldReader in) {
+    private static ConnectionPage read(FieldReader in) {
         List<ConnectionSnapshot> clients = new ArrayList<>();
         while (in.flag()) {
-            clients.add(new ConnectionSnapshot(in.text(), readInfo(in), readChannels(in)));
+            clients.add(new ConnectionSnapshot(in.text(), INFO_CODEC.read(in), readChannels(in)));
         }
         return new ConnectionPage(clients, in.flag());
     }
 
-    private static void write(TopologyFieldWriter out, ConnectionSnapshot snapshot) {
-        ConnectionInfo info = snapshot.info;
-        out.text(snapshot.id)
-                .text(info.name())
-                .text(info.user())
-                .text(info.vhost())
-                .text(info.protocol())
-                .text(info.authMechanism())
-                .flag(info.tls())
-                .text(info.peerHost())
-                .number(info.peerPort())
-                .text(info.host())
-                .number(info.port())
-                .number(info.channelMax())
-                .number(info.frameMax())
-                .number(info.heartbeatSeconds())
-                .number(info.connectedAtMs())
-                .text(info.state())
-                .table(info.clientProperties())
-                .number(info.bytesIn())
-                .number(info.bytesOut());
+    private static void write(FieldWriter out, ConnectionSnapshot snapshot) {
+        INFO_CODEC.write(out.text(snapshot.id), snapshot.info);
         for (ChannelInfo channel : snapshot.channels) {
             if (out.bytesWritten() > CONNECTION_BYTES) {
                 break;
@@ -138,29 +103,7 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
         out.flag(false);
     }
 
-    private static ConnectionInfo readInfo(TopologyFieldReader in) {
-        return new ConnectionInfo(
-                in.text(),
-                in.text(),
-                in.text(),
-                in.text(),
-                in.text(),
-                in.flag(),
-                in.text(),
-                (int) in.number(),
-                in.text(),
-                (int) in.number(),
-                (int) in.number(),
-                in.number(),
-                (int) in.number(),
-                in.number(),
-                in.text(),
-                in.table(),
-                in.number(),
-                in.number());
-    }
-
-    private static void write(TopologyFieldWriter out, ChannelInfo channel) {
+    private static void write(FieldWriter out, ChannelInfo channel) {
         out.text(channel.name())
                 .number(channel.number())
                 .text(channel.state())
@@ -177,20 +120,12 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
             if (out.bytesWritten() > CONNECTION_BYTES) {
                 break;
             }
-            out.flag(true)
-                    .text(consumer.tag())
-                    .text(consumer.queue())
-                    .flag(consumer.autoAck())
-                    .flag(consumer.exclusive())
-                    .number(consumer.prefetch())
-                    .flag(consumer.active())
-                    .number(consumer.nextOffset())
-                    .table(consumer.arguments());
+            CONSUMER_CODEC.write(out.flag(true), consumer);
         }
         out.flag(false);
     }
 
-    private static List<ChannelInfo> readChannels(TopologyFieldReader in) {
+    private static List<ChannelInfo> readChannels(FieldReader in) {
         List<ChannelInfo> channels = new ArrayList<>();
         while (in.flag()) {
             channels.add(
@@ -212,19 +147,10 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
         return channels;
     }
 
-    private static List<ConsumerInfo> readConsumers(TopologyFieldReader in) {
+    private static List<ConsumerInfo> readConsumers(FieldReader in) {
         List<ConsumerInfo> consumers = new ArrayList<>();
         while (in.flag()) {
-            consumers.add(
-                    new ConsumerInfo(
-                            in.text(),
-                            in.text(),
-                            in.flag(),
-                            in.flag(),
-                            (int) in.number(),
-                            in.flag(),
-                            in.number(),
-                            in.table()));
+            consumers.add(CONSUMER_CODEC.read(in));
         }
         return consumers;
     }

@@ -28,8 +28,8 @@ import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.fanout.TopicFanout;
+import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -109,8 +109,8 @@ public final class MessagingDomain implements Domain {
         RenameGroup command = new RenameGroup(from, to);
         entry.add(
                 MachineId.TOPOLOGY,
-                TopologyCommandCodec.levelOf(command),
-                TopologyCommandCodec.encode(command));
+                TopologyCommand.CODEC.levelOf(command),
+                TopologyCommand.CODEC.encode(command));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.ClientConnections;
@@ -9,7 +9,6 @@ import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,28 +20,14 @@ import java.util.function.IntPredicate;
 final class RemoteClientConnections {
 
     /// @param channel the channel to close, or 0 for the whole connection
-    private record Close(String id, int channel, String reason) {}
+    @Encoded
+    record Close(String id, int channel, String reason) {}
 
     private static final RpcMethod<Close, Boolean> CLOSE_RPC =
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_CLOSE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(Close close) {
-                            return new FieldWriter(300)
-                                    .text(close.id)
-                                    .number(close.channel)
-                                    .text(close.reason)
-                                    .finish();
-                        }
-
-                        @Override
-                        public Close read(ByteBuffer bytes) {
-                            FieldReader in = new FieldReader(bytes);
-                            return new Close(in.text(), (int) in.number(), in.text());
-                        }
-                    },
+                    FieldCodec.of(Close.class),
                     RpcMethod.ACK);
 
     private final PeerRpc rpc;

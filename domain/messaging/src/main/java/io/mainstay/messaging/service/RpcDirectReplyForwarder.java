@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.DirectReplyForwarder;
@@ -28,7 +28,8 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
 
     /// @param reply the reply's id, unique within the sending process
     /// @param bytes the part of the message that follows the previous chunk
-    private record ReplyChunk(long reply, String name, boolean last, ByteBuffer bytes) {}
+    @Encoded
+    record ReplyChunk(long reply, String name, boolean last, ByteBuffer bytes) {}
 
     private record PartialReplyKey(int node, long reply) {}
 
@@ -36,54 +37,15 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_REPLY,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(ReplyChunk chunk) {
-                            byte[] bytes = new byte[chunk.bytes.remaining()];
-                            chunk.bytes.duplicate().get(bytes);
-                            return new FieldWriter(bytes.length + 300)
-                                    .number(chunk.reply)
-                                    .text(chunk.name)
-                                    .flag(chunk.last)
-                                    .bytes(bytes)
-                                    .finish();
-                        }
-
-                        @Override
-                        public ReplyChunk read(ByteBuffer bytes) {
-                            FieldReader in = new FieldReader(bytes);
-                            return new ReplyChunk(
-                                    in.number(), in.text(), in.flag(), ByteBuffer.wrap(in.bytes()));
-                        }
-                    },
+                    FieldCodec.of(ReplyChunk.class),
                     RpcMethod.ACK);
 
     private static final RpcMethod<String, Boolean> CHECK_CONSUMER_RPC =
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_REPLIES,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(String name) {
-                            return new FieldWriter(300).text(name).finish();
-                        }
-
-                        @Override
-                        public String read(ByteBuffer bytes) {
-                            return new FieldReader(bytes).text();
-                        }
-                    },
-                    new RpcMethod.Codec<>() {
-                        @Override
-                        public ByteBuffer write(Boolean exists) {
-                            return new FieldWriter(1).flag(exists).finish();
-                        }
-
-                        @Override
-                        public Boolean read(ByteBuffer bytes) {
-                            return new FieldReader(bytes).flag();
-                        }
-                    });
+                    FieldCodec.TEXT,
+                    FieldCodec.FLAG);
 
     private final PeerRpc rpc;
     private final AtomicLong lastReplyId;

@@ -17,7 +17,6 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import java.io.ByteArrayOutputStream;
@@ -62,8 +61,8 @@ public final class TopologyFixture {
     public TopologyOutcome apply(TopologyCommand command) {
         TopologyCommand decoded =
                 machine.decode(
-                        TopologyCommandCodec.levelOf(command),
-                        TopologyCommandCodec.encode(command));
+                        TopologyCommand.CODEC.levelOf(command),
+                        TopologyCommand.CODEC.encode(command));
         assertThat(decoded).isEqualTo(command);
         TopologyOutcome outcome = machine.apply(++offset, 0, decoded).reply();
         machine.publish(offset);

@@ -1,5 +1,9 @@
 package io.mainstay.registry.api;
 
+import io.mainstay.common.codec.Biased;
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.registry.command.CompactStringMap;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
@@ -14,10 +18,10 @@ import java.util.TreeMap;
 /// @param status see [RegisteredInstance#status()]; `null` if none
 /// @param metadata entries that replace or add to the owner's
 public record InstanceOverrides(
-        int weight,
+        @Biased(1) int weight,
         String exactWeight,
-        @Nullable ServiceInstanceStatus status,
-        SortedMap<String, String> metadata) {
+        @CodedBy(ServiceInstanceStatus.OrZero.class) @Nullable ServiceInstanceStatus status,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> metadata) {
 
     private static final String PREFIX = "operator.";
 

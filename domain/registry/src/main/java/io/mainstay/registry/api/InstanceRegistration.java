@@ -1,5 +1,8 @@
 package io.mainstay.registry.api;
 
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.registry.command.CompactStringMap;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.SortedMap;
@@ -19,11 +22,11 @@ public record InstanceRegistration(
         String secureVip,
         String zone,
         int weight,
-        SortedMap<String, String> labels,
-        SortedMap<String, String> metadata,
-        SortedMap<String, String> attributes,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> labels,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> metadata,
+        @CodedBy(CompactStringMap.class) SortedMap<String, String> attributes,
         ServiceInstanceStatus declared,
-        @Nullable ServiceInstanceStatus override,
+        @CodedBy(ServiceInstanceStatus.OrZero.class) @Nullable ServiceInstanceStatus override,
         LeaseTerms lease,
         long ownerStampMs) {
 

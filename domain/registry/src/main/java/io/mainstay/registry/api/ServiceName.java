@@ -1,6 +1,9 @@
 package io.mainstay.registry.api;
 
+import io.mainstay.common.codec.Encoded;
+
 /// Identifies one service.
+@Encoded
 public record ServiceName(String namespace, String service) implements Comparable<ServiceName> {
 
     public static ServiceName of(InstanceKey key) {

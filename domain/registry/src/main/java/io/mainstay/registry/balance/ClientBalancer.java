@@ -1,5 +1,6 @@
 package io.mainstay.registry.balance;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
@@ -28,8 +29,8 @@ public final class ClientBalancer {
             new RpcMethod<>(
                     RpcMethod.Numbers.REGISTRY_CLIENT_LOAD,
                     INTERVAL.toMillis(),
-                    RpcMethod.Codec.ofFields((out, load) -> load.write(out), ClientLoad::read),
-                    RpcMethod.Codec.ofFields((out, moves) -> moves.write(out), ClientMoves::read));
+                    FieldCodec.of(ClientLoad.class),
+                    FieldCodec.of(ClientMoves.class));
 
     private record Report(ClientLoad load, long arrivedNanos) {}
 

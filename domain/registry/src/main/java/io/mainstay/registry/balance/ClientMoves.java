@@ -1,13 +1,12 @@
 package io.mainstay.registry.balance;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
 /// The number of clients that a node should redirect now, and the nodes that should get them.
+@Encoded
 public record ClientMoves(int count, List<ClientLoad> targets) {
     private static final int MAX_COUNT = 200;
     private static final int MAX_TARGETS = 16;
@@ -33,19 +32,5 @@ public record ClientMoves(int count, List<ClientLoad> targets) {
         }
         return new ClientMoves(
                 (int) Math.min(MAX_COUNT, Math.ceil((source.clients() - mean) / DAMPING)), targets);
-    }
-
-    void write(FieldWriter out) {
-        out.number(count).number(targets.size());
-        targets.forEach(target -> target.write(out));
-    }
-
-    static ClientMoves read(FieldReader in) {
-        int count = (int) in.number();
-        List<ClientLoad> targets = new ArrayList<>();
-        for (int left = in.count(3); left > 0; left--) {
-            targets.add(ClientLoad.read(in));
-        }
-        return new ClientMoves(count, List.copyOf(targets));
     }
 }

@@ -1,10 +1,14 @@
 package io.mainstay.registry.command;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
@@ -167,5 +171,25 @@ public final class CompactStringMap extends AbstractMap<String, String>
 
     private SortedMap<String, String> range(int begin, int end) {
         return new CompactStringMap(Arrays.copyOfRange(keysAndValues, begin, end));
+    }
+
+    /// Writes the count, then the keys and values in key order.
+    public static void write(FieldWriter out, SortedMap<String, String> entries) {
+        out.count(entries.size());
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            out.text(entry.getKey()).text(entry.getValue());
+        }
+    }
+
+    public static SortedMap<String, String> read(FieldReader in) {
+        int count = in.count(2);
+        if (count == 0) {
+            return Collections.emptySortedMap();
+        }
+        String[] entries = new String[2 * count];
+        for (int i = 0; i < entries.length; i++) {
+            entries[i] = in.text();
+        }
+        return of(entries);
     }
 }

@@ -1,5 +1,15 @@
 package io.mainstay.registry.command;
 
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Biased;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Leveled;
+import io.mainstay.common.codec.Since;
+import io.mainstay.common.codec.Tag;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -11,31 +21,53 @@ import java.util.SortedMap;
 /// because leases are soft state.
 ///
 /// Every command is idempotent, so it can be resent after an unknown outcome.
+@Encoded
+@Since(RegistryCommand.LEVEL)
 public sealed interface RegistryCommand {
 
-    record Register(InstanceRegistration registration) implements RegistryCommand {}
+    /// The format level of the first of these commands.
+    int LEVEL = FormatLevel.FIRST;
 
+    FieldCodec<RegistryCommand> CODEC = FieldCodec.of(RegistryCommand.class);
+
+    @Tag(1)
+    record Register(InstanceRegistration registration) implements RegistryCommand, Leveled {
+        @java.lang.Override
+        public int requiredLevel() {
+            return registration.lease().isPersistent() ? FormatLevel.V0_3 : 0;
+        }
+    }
+
+    @Tag(2)
     record Cancel(InstanceKey key) implements RegistryCommand {}
 
     /// Removes an instance whose lease expired.
     ///
     /// @param registration raft offset of the registration to evict; a newer registration is kept
+    @Tag(3)
     record Evict(InstanceKey key, long registration) implements RegistryCommand {}
 
+    @Tag(4)
     record Override(InstanceKey key, ServiceInstanceStatus status) implements RegistryCommand {}
 
+    @Tag(5)
     record ClearOverride(InstanceKey key, ServiceInstanceStatus declared)
             implements RegistryCommand {}
 
     /// @param weight an operator's weight, or
     ///     [io.mainstay.registry.api.ServiceRegistry#OWNER_WEIGHT]
-    record OverrideWeight(InstanceKey key, int weight) implements RegistryCommand {}
+    @Tag(8)
+    record OverrideWeight(InstanceKey key, @Biased(1) int weight) implements RegistryCommand {}
 
-    record PutMetadata(InstanceKey key, SortedMap<String, String> entries)
+    @Tag(6)
+    record PutMetadata(
+            InstanceKey key, @CodedBy(CompactStringMap.class) SortedMap<String, String> entries)
             implements RegistryCommand {}
 
     /// Replaces the declared status and an operator's overrides, unless the instance has changed
     /// since `revision`.
+    @Tag(9)
+    @Since(FormatLevel.V0_3)
     record Amend(
             InstanceKey key,
             long revision,
@@ -44,10 +76,21 @@ public sealed interface RegistryCommand {
             implements RegistryCommand {}
 
     /// Sets some of a service's settings. An empty value removes the entry.
-    record PutSettings(String namespace, String service, SortedMap<String, String> entries)
+    @Tag(10)
+    @Since(FormatLevel.V0_3)
+    record PutSettings(
+            String namespace,
+            String service,
+            @CodedBy(CompactStringMap.class) SortedMap<String, String> entries)
             implements RegistryCommand {}
 
     /// Turns eviction protection on or off for the whole cluster. Stored in the registry's raft
     /// group with the lowest id.
+    @Tag(7)
     record EnableProtection(boolean enabled) implements RegistryCommand {}
+
+    /// Returns a codec that interns the strings that it decodes.
+    static Codec<RegistryCommand> interning(StringPool pool) {
+        return CODEC.using(FieldWriter::new, bytes -> new RegistryFieldReader(bytes, pool));
+    }
 }

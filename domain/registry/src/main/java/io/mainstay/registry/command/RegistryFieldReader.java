@@ -1,6 +1,7 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.StoredInput;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
@@ -10,7 +11,6 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.SortedMap;
 
 /// Reads the fields that [RegistryFieldWriter] wrote. Repeated strings are interned to save heap.
@@ -33,24 +33,15 @@ public final class RegistryFieldReader extends FieldReader {
     }
 
     public SortedMap<String, String> map() {
-        int count = count(2);
-        if (count == 0) {
-            return Collections.emptySortedMap();
-        }
-        String[] entries = new String[2 * count];
-        for (int i = 0; i < entries.length; i++) {
-            entries[i] = text();
-        }
-        return CompactStringMap.of(entries);
+        return CompactStringMap.read(this);
     }
 
     public @Nullable ServiceInstanceStatus statusOrNull() {
-        long number = number();
-        return number == 0 ? null : InstanceStatusCodec.statusOf(number);
+        return ServiceInstanceStatus.OrZero.read(this);
     }
 
     public ServiceInstanceStatus status() {
-        return InstanceStatusCodec.statusOf(number());
+        return NumberedEnum.of(ServiceInstanceStatus.class, number());
     }
 
     public Endpoint endpoint() {

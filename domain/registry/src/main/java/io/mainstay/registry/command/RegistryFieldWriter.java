@@ -8,7 +8,6 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
 import java.util.SortedMap;
 
 /// Writes the registry's field types. A map is a count followed by its pairs in key order, and an
@@ -38,16 +37,13 @@ public final class RegistryFieldWriter extends FieldWriter {
     }
 
     public RegistryFieldWriter map(SortedMap<String, String> entries) {
-        number(entries.size());
-        for (Map.Entry<String, String> entry : entries.entrySet()) {
-            text(entry.getKey());
-            text(entry.getValue());
-        }
+        CompactStringMap.write(this, entries);
         return this;
     }
 
     public RegistryFieldWriter status(@Nullable ServiceInstanceStatus status) {
-        return number(status == null ? 0 : InstanceStatusCodec.numberOf(status));
+        ServiceInstanceStatus.OrZero.write(this, status);
+        return this;
     }
 
     public RegistryFieldWriter endpoint(Endpoint endpoint) {

@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.common.codec.Codec;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ProtectionView.Scope;
 import io.mainstay.registry.lease.LeaseCounts;
@@ -20,12 +20,12 @@ import java.util.Map;
 /// by the string, and later ones are its index, starting at 1.
 ///
 /// Later releases append new fields at the end, which this release ignores.
-public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch> {
+public final class HeartbeatBatchCodec implements Codec<HeartbeatBatch> {
 
     private static final int HEARTBEAT_BYTES = 32;
 
     @Override
-    public ByteBuffer write(HeartbeatBatch batch) {
+    public ByteBuffer encode(HeartbeatBatch batch) {
         Writer out = new Writer(64 + HEARTBEAT_BYTES * batch.heartbeats().size());
         out.fields.number(batch.sentNanos()).flag(batch.complete()).number(batch.stalledMs());
         LeaseCounts counts = batch.counts();
@@ -57,7 +57,7 @@ public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch
     }
 
     @Override
-    public HeartbeatBatch read(ByteBuffer bytes) {
+    public HeartbeatBatch decode(ByteBuffer bytes) {
         Reader in = new Reader(bytes);
         long sentNanos = in.fields.number();
         boolean complete = in.fields.flag();

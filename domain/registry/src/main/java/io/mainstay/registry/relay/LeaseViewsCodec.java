@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.common.codec.Codec;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseView;
 
@@ -12,12 +12,12 @@ import java.util.List;
 
 /// Encodes and decodes the leases of one service. The service name is written once, and a suspend
 /// reason only if it differs from that of the previous lease.
-public final class LeaseViewsCodec implements RpcMethod.Codec<List<LeaseView>> {
+public final class LeaseViewsCodec implements Codec<List<LeaseView>> {
 
     private static final int LEASE_BYTES = 48;
 
     @Override
-    public ByteBuffer write(List<LeaseView> leases) {
+    public ByteBuffer encode(List<LeaseView> leases) {
         FieldWriter out = new FieldWriter(64 + LEASE_BYTES * leases.size());
         out.number(leases.size());
         if (!leases.isEmpty()) {
@@ -40,7 +40,7 @@ public final class LeaseViewsCodec implements RpcMethod.Codec<List<LeaseView>> {
     }
 
     @Override
-    public List<LeaseView> read(ByteBuffer bytes) {
+    public List<LeaseView> decode(ByteBuffer bytes) {
         FieldReader in = new FieldReader(bytes);
         int count = in.count(5);
         List<LeaseView> leases = new ArrayList<>(count);

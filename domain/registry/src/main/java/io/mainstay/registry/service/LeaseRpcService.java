@@ -1,5 +1,6 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
@@ -8,7 +9,6 @@ import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.relay.LeaseViewsCodec;
-import io.mainstay.registry.relay.ServiceNameCodec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +23,14 @@ final class LeaseRpcService {
             new RpcMethod<>(
                     RpcMethod.Numbers.REGISTRY_LEASES,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new ServiceNameCodec(),
+                    FieldCodec.of(ServiceName.class),
                     new LeaseViewsCodec());
 
     private static final RpcMethod<ServiceName, Boolean> RELEASE =
             new RpcMethod<>(
                     RpcMethod.Numbers.REGISTRY_RELEASE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    new ServiceNameCodec(),
+                    FieldCodec.of(ServiceName.class),
                     RpcMethod.ACK);
 
     private final Clock clock;

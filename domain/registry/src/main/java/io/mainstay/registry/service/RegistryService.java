@@ -43,7 +43,6 @@ import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
@@ -525,10 +524,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     private static EncodedCommand encode(RegistryCommand command, boolean freesSpace) {
-        return new EncodedCommand(
-                RegistryCommandCodec.levelOf(command),
-                RegistryCommandCodec.encode(command),
-                freesSpace);
+        return EncodedCommand.of(RegistryCommand.CODEC, command, freesSpace);
     }
 
     private static ChangeOutcome outcomeOf(Result<ChangeOutcome> result) {

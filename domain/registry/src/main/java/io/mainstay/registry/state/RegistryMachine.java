@@ -4,6 +4,7 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
@@ -29,7 +30,6 @@ import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.PutSettings;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.command.StringPool;
 
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
 
     @java.lang.Override
     public RegistryCommand decode(int version, ByteBuffer command) {
-        return RegistryCommandCodec.decode(version, command, stringPool);
+        return EncodedCommand.decode(RegistryCommand.interning(stringPool), version, command);
     }
 
     @java.lang.Override

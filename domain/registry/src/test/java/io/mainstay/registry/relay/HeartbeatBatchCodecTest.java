@@ -75,7 +75,7 @@ class HeartbeatBatchCodecTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void batchSurvivesRoundTrip(long seed) {
         HeartbeatBatch batch = randomBatch(new SplittableRandom(seed));
-        assertThat(codec.read(codec.write(batch))).isEqualTo(batch);
+        assertThat(codec.decode(codec.encode(batch))).isEqualTo(batch);
     }
 
     /// Corrupt bytes, or those of another release, may cause an exception, but no allocation for
@@ -86,12 +86,12 @@ class HeartbeatBatchCodecTest {
         SplittableRandom random = new SplittableRandom(seed);
         int refused = 0;
         for (int i = 0; i < 2_000; i++) {
-            byte[] bytes = codec.write(randomBatch(random)).array();
+            byte[] bytes = codec.encode(randomBatch(random)).array();
             for (int n = 1 + random.nextInt(3); n > 0; n--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
             try {
-                codec.read(ByteBuffer.wrap(bytes, 0, 1 + random.nextInt(bytes.length)));
+                codec.decode(ByteBuffer.wrap(bytes, 0, 1 + random.nextInt(bytes.length)));
             } catch (RuntimeException notAWord) {
                 refused++;
             }

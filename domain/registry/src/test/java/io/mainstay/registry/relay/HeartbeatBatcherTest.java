@@ -101,7 +101,7 @@ class HeartbeatBatcherTest {
             assertThat(word.heartbeats())
                     .isNotEmpty()
                     .hasSizeLessThanOrEqualTo(HeartbeatBatcher.MAX_BATCH_ENTRIES);
-            assertThat(new HeartbeatBatchCodec().write(word).remaining())
+            assertThat(new HeartbeatBatchCodec().encode(word).remaining())
                     .isLessThan(PeerRpc.MAX_BYTES);
             word.heartbeats().forEach(heartbeat -> told.add(heartbeat.key()));
             complete.add(word.complete());

@@ -39,7 +39,7 @@ record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBat
         ByteBuffer original = request.duplicate();
         int number = original.getInt();
         var codec = HeartbeatExchange.HEARTBEAT_BATCH.requestCodec();
-        ByteBuffer batch = codec.write(tamperer.apply(codec.read(original.slice())));
+        ByteBuffer batch = codec.encode(tamperer.apply(codec.decode(original.slice())));
         return ByteBuffer.allocate(Integer.BYTES + batch.remaining())
                 .putInt(number)
                 .put(batch)

@@ -13,7 +13,6 @@ import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceName;
 import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.view.RegistryViews;
 
@@ -53,7 +52,7 @@ class PersistentStateTest {
         assertThat(leases.find(KEY)).isNull();
         assertThat(leases.persistent()).containsExactly(KEY);
         assertThat(machine.writtenVersion()).isEqualTo(2);
-        assertThat(RegistryCommandCodec.levelOf(new RegistryCommand.Register(PERSISTENT)))
+        assertThat(RegistryCommand.CODEC.levelOf(new RegistryCommand.Register(PERSISTENT)))
                 .isEqualTo(FormatLevel.V0_3);
         apply(new RegistryCommand.Cancel(KEY));
         assertThat(leases.persistent()).isEmpty();
@@ -127,8 +126,8 @@ class PersistentStateTest {
                                 offset,
                                 offset,
                                 machine.decode(
-                                        RegistryCommandCodec.levelOf(command),
-                                        RegistryCommandCodec.encode(command)))
+                                        RegistryCommand.CODEC.levelOf(command),
+                                        RegistryCommand.CODEC.encode(command)))
                         .reply();
         machine.publish(offset);
         return outcome;

@@ -2,6 +2,7 @@ package io.mainstay.registry.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
@@ -22,7 +23,6 @@ import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.command.StringPool;
 import io.mainstay.registry.view.RegistryViews;
 
@@ -63,7 +63,10 @@ class RegistryMachineTest {
                     RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(12));
             RegistryCommand command = command(random, key, offset);
             RegistryCommand read =
-                    RegistryCommandCodec.decode(1, RegistryCommandCodec.encode(command), texts);
+                    EncodedCommand.decode(
+                            RegistryCommand.interning(texts),
+                            1,
+                            RegistryCommand.CODEC.encode(command));
             assertThat(read).isEqualTo(command);
             ChangeOutcome outcome = machine.apply(offset, offset * 10, read).reply();
             assertThat(replica.apply(offset, offset * 10, read).reply()).isEqualTo(outcome);

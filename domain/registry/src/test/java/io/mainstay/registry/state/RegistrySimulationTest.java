@@ -18,7 +18,6 @@ import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.view.RegistryViews;
 
 import org.junit.jupiter.api.Test;
@@ -63,8 +62,8 @@ class RegistrySimulationTest {
             RegistryCommand command = change(number, random);
             return new Command(
                     MachineId.REGISTRY,
-                    RegistryCommandCodec.levelOf(command),
-                    RegistryCommandCodec.encode(command));
+                    RegistryCommand.CODEC.levelOf(command),
+                    RegistryCommand.CODEC.encode(command));
         }
 
         private RegistryCommand change(long number, RandomGenerator random) {

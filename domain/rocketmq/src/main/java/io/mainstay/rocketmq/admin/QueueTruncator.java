@@ -2,6 +2,8 @@ package io.mainstay.rocketmq.admin;
 
 import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.rocketmq.api.BrokerException;
@@ -17,19 +19,15 @@ import java.util.function.Consumer;
 public final class QueueTruncator {
 
     /// @param partition its [id][TopicView#partitionId]
+    @Encoded
     record Truncation(String namespace, long partition, long before) {}
 
     static final RpcMethod<Truncation, Boolean> TRUNCATE =
             new RpcMethod<>(
                     RpcMethod.Numbers.ROCKETMQ_TRUNCATE,
                     10_000,
-                    RpcMethod.Codec.ofFields(
-                            (out, request) ->
-                                    out.text(request.namespace)
-                                            .number(request.partition)
-                                            .number(request.before),
-                            in -> new Truncation(in.text(), in.number(), in.number())),
-                    RpcMethod.Codec.FLAG);
+                    FieldCodec.of(Truncation.class),
+                    FieldCodec.FLAG);
 
     private final PeerRpc rpc;
     private final TopicNamespaces namespaces;

@@ -1,6 +1,7 @@
 package io.mainstay.rocketmq.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.FieldOrder;
 
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,16 @@ import java.util.List;
 /// @param version RocketMQ's number of the client's release; 0 if unknown
 /// @param consumeFrom RocketMQ's `ConsumeFromWhere`, or empty
 /// @param subscriptions sorted by topic
+@FieldOrder({
+    "subscriptions",
+    "clientId",
+    "address",
+    "language",
+    "version",
+    "kind",
+    "isBroadcast",
+    "consumeFrom"
+})
 public record GroupMember(
         String clientId,
         String address,

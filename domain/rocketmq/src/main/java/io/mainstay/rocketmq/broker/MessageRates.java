@@ -1,7 +1,7 @@
 package io.mainstay.rocketmq.broker;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
@@ -18,6 +18,7 @@ public final class MessageRates {
     private static final int MAX_FLOWS = 10_000;
 
     /// In a request, an empty group or topic selects all.
+    @Encoded
     record Flow(String namespace, boolean isDelivery, String group, String topic) {
         boolean selects(Flow other) {
             return namespace.equals(other.namespace)
@@ -31,14 +32,8 @@ public final class MessageRates {
             new RpcMethod<>(
                     RpcMethod.Numbers.ROCKETMQ_RATE,
                     1_000,
-                    RpcMethod.Codec.ofFields(
-                            (out, flow) ->
-                                    out.text(flow.namespace)
-                                            .flag(flow.isDelivery)
-                                            .text(flow.group)
-                                            .text(flow.topic),
-                            in -> new Flow(in.text(), in.flag(), in.text(), in.text())),
-                    RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number));
+                    FieldCodec.of(Flow.class),
+                    FieldCodec.LONG);
 
     private final PeerRpc rpc;
     private final Clock clock;

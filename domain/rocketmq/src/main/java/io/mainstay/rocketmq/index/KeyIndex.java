@@ -1,7 +1,7 @@
 package io.mainstay.rocketmq.index;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Platform;
@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -35,25 +34,22 @@ public final class KeyIndex implements AutoCloseable {
     /// The spans that may have a key, newest first: single matches, and what is not indexed.
     ///
     /// @param searchedFrom the offsets before it need another search
+    @Encoded
     public record Candidates(List<OffsetSpan> spans, long searchedFrom) {
         static Candidates all(OffsetSpan span) {
             return new Candidates(List.of(span), span.from());
         }
     }
 
+    @Encoded
     record Search(long partition, String key, OffsetSpan within) {}
 
     static final RpcMethod<Search, Candidates> SEARCH =
             new RpcMethod<>(
                     RpcMethod.Numbers.ROCKETMQ_SEARCH_KEY,
                     5_000,
-                    RpcMethod.Codec.ofFields(
-                            (out, search) ->
-                                    writeSpan(
-                                            out.number(search.partition).text(search.key),
-                                            search.within),
-                            in -> new Search(in.number(), in.text(), readSpan(in))),
-                    RpcMethod.Codec.ofFields(KeyIndex::writeCandidates, KeyIndex::readCandidates));
+                    FieldCodec.of(Search.class),
+                    FieldCodec.of(Candidates.class));
 
     private final Platform platform;
     private final PeerRpc rpc;
@@ -86,28 +82,6 @@ public final class KeyIndex implements AutoCloseable {
                         platform.threads()
                                 .startVirtual(
                                         "rocketmq-search", () -> done.accept(searchLocal(search))));
-    }
-
-    private static void writeSpan(FieldWriter out, OffsetSpan span) {
-        out.number(span.from()).number(span.to());
-    }
-
-    private static OffsetSpan readSpan(FieldReader in) {
-        return new OffsetSpan(in.number(), in.number());
-    }
-
-    private static void writeCandidates(FieldWriter out, Candidates found) {
-        out.number(found.spans.size());
-        found.spans.forEach(span -> writeSpan(out, span));
-        out.number(found.searchedFrom);
-    }
-
-    private static Candidates readCandidates(FieldReader in) {
-        List<OffsetSpan> spans = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            spans.add(readSpan(in));
-        }
-        return new Candidates(spans, in.number());
     }
 
     private QueueIndexer indexerOf(long partition) {

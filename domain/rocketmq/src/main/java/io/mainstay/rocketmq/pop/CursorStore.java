@@ -10,7 +10,6 @@ import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.pop.state.CursorView;
-import io.mainstay.rocketmq.pop.state.PopCodecs;
 import io.mainstay.rocketmq.pop.state.PopCommand;
 import io.mainstay.rocketmq.pop.state.PopCommand.Settlement;
 import io.mainstay.rocketmq.pop.state.PopMachine;
@@ -75,7 +74,7 @@ record CursorStore(
         CompletableFuture<PopReply> reply = new CompletableFuture<>();
         service.write(
                 raftGroup,
-                new EncodedCommand(PopCodecs.LEVEL, PopCodecs.COMMAND.write(command), true),
+                EncodedCommand.of(PopCommand.CODEC, command, true),
                 result -> complete(reply, result));
         return reply;
     }

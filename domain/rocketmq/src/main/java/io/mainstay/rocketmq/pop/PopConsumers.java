@@ -15,7 +15,6 @@ import io.mainstay.rocketmq.api.MessageFilter;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.api.StoredMessage;
 import io.mainstay.rocketmq.broker.BrokerSession;
-import io.mainstay.rocketmq.pop.state.PopCodecs;
 import io.mainstay.rocketmq.pop.state.PopCommand.Settlement;
 import io.mainstay.rocketmq.pop.state.PopMachine;
 import io.mainstay.rocketmq.pop.state.PopReply;
@@ -66,7 +65,7 @@ public final class PopConsumers {
                         MachineId.POP,
                         group -> GroupKind.DATA.has(group.id()),
                         _ -> new PopMachine())
-                .replies(PopCodecs.REPLY)
+                .replies(PopReply.CODEC)
                 .query(PopMachine.VIEW)
                 .build();
     }

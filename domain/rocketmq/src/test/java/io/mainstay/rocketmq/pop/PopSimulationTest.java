@@ -22,7 +22,6 @@ import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.MessageFilter;
 import io.mainstay.rocketmq.pop.state.CursorKey;
-import io.mainstay.rocketmq.pop.state.PopCodecs;
 import io.mainstay.rocketmq.pop.state.PopCommand;
 import io.mainstay.rocketmq.pop.state.PopMachine;
 import io.mainstay.rocketmq.pop.state.PopReply;
@@ -140,8 +139,8 @@ class PopSimulationTest {
         public Command command(int group, long number, RandomGenerator random) {
             return new Command(
                     MachineId.POP,
-                    PopCodecs.LEVEL,
-                    PopCodecs.COMMAND.write(new PopCommand.Drop(new CursorKey(0, "none"), number)));
+                    PopCommand.LEVEL,
+                    PopCommand.CODEC.encode(new PopCommand.Drop(new CursorKey(0, "none"), number)));
         }
 
         @Override

@@ -1,27 +1,33 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.Tag;
 
 import java.util.List;
 
 /// The outcome of appending a record batch.
+@Encoded
 public sealed interface AppendOutcome {
 
     /// The batch is durable on a majority of replicas and visible to consumers.
     ///
     /// @param baseOffset the offset of its first record
     /// @param startOffset the partition's log start offset
+    @Tag(1)
     record Stored(long baseOffset, long startOffset) implements AppendOutcome {}
 
     /// The batch is a retry of one that is already stored. It is not stored again.
     ///
     /// @param baseOffset the offset that the original batch got
+    @Tag(2)
     record Duplicate(long baseOffset, long startOffset) implements AppendOutcome {}
 
     /// The batch was not stored.
     ///
     /// @param message a human-readable reason
     /// @param records the invalid records, if individual records caused the rejection
+    @Tag(3)
     record Rejected(Reason reason, String message, List<RecordError> records)
             implements AppendOutcome {
 
@@ -34,6 +40,7 @@ public sealed interface AppendOutcome {
     record RecordError(int index, String message) {}
 
     /// The batch may or may not have been stored.
+    @Tag(4)
     record Unknown(String message) implements AppendOutcome {}
 
     enum Reason implements NumberedEnum {

@@ -1,5 +1,8 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.Tag;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,39 +31,51 @@ public interface ConsumerGroupAdmin {
     CompletableFuture<DeleteOutcome> delete(String name);
 
     /// The outcome of deleting a group.
+    @Encoded
     sealed interface DeleteOutcome {
+        @Tag(0)
         record Deleted() implements DeleteOutcome {}
 
+        @Tag(1)
         record NotFound() implements DeleteOutcome {}
 
         /// @param message a human-readable reason
+        @Tag(2)
         record HasMembers(String message) implements DeleteOutcome {}
 
         /// The coordinator failed or did not respond. The group may have been deleted.
+        @Tag(3)
         record Unknown(String message) implements DeleteOutcome {}
     }
 
     /// The target of an offset reset. An out-of-range offset is clamped to the partition's range.
     sealed interface ResetTarget {
         /// The log start offset.
+        @Tag(0)
         record Earliest() implements ResetTarget {}
 
         /// The log end offset.
+        @Tag(1)
         record Latest() implements ResetTarget {}
 
+        @Tag(2)
         record Offset(long offset) implements ResetTarget {}
 
         /// The first record with that timestamp or a later one.
         ///
         /// @param unixMs Unix time in milliseconds
+        @Tag(3)
         record Since(long unixMs) implements ResetTarget {}
     }
 
     /// The outcome of an offset reset.
+    @Encoded
     sealed interface ResetOutcome {
+        @Tag(1)
         record Done(List<OffsetChange> changes) implements ResetOutcome {}
 
         /// @param message a human-readable reason
+        @Tag(0)
         record Rejected(String message) implements ResetOutcome {}
     }
 
@@ -69,8 +84,10 @@ public interface ConsumerGroupAdmin {
 
     /// @param state Kafka's name of the state: `Stable`, `Empty`, `PreparingRebalance` …
     /// @param protocol `classic` or `consumer`
+    @Encoded
     record Group(String name, String state, String protocol) {}
 
+    @Encoded
     record Details(String name, List<Member> members, List<GroupOffset> offsets) {
 
         /// Whether the group has members or committed offsets.

@@ -1,6 +1,7 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
 
 /// The status of a [held][HeldRecords] batch.
 ///
@@ -8,6 +9,7 @@ import io.mainstay.common.NumberedEnum;
 /// @param dueMs the Unix time of its release or next check; of its last check if it is unresolved
 /// @param checks the number of checks that were sent to a producer
 /// @param bytes the size of the batch
+@Encoded
 public record HeldRecord(long number, State state, long dueMs, int checks, int bytes) {
     public enum State implements NumberedEnum {
         /// Waits for its due time.

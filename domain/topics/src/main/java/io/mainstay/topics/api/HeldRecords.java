@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.codec.Encoded;
+
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -72,6 +74,7 @@ public interface HeldRecords {
 
     /// @param delayed includes committed half messages until they are released
     /// @param half excludes the unresolved ones
+    @Encoded
     record Counts(long delayed, long half, long unresolved, long bytes) {
         public static final Counts NONE = new Counts(0, 0, 0, 0);
 

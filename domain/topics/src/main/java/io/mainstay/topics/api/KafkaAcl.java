@@ -1,6 +1,8 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import java.util.Set;
 /// @param host the client's address, or `*`
 /// @param operation [#ALL] or a single operation
 /// @param permission [#ALLOW] or [#DENY]
+@Encoded
 public record KafkaAcl(
         byte resource,
         byte pattern,
@@ -26,6 +29,8 @@ public record KafkaAcl(
         byte operation,
         byte permission)
         implements Comparable<KafkaAcl> {
+
+    public static final FieldCodec<KafkaAcl> CODEC = FieldCodec.of(KafkaAcl.class);
 
     public static final byte TOPIC = 2;
     public static final byte GROUP = 3;

@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.codec.Encoded;
+
 /// A snapshot of a partition's offset range, leader epoch and size.
 ///
 /// @param start the log start offset: the oldest retained record
@@ -8,4 +10,5 @@ package io.mainstay.topics.api;
 /// @param stableEnd the last stable offset: no transaction is open before it
 /// @param leaderEpoch the epoch of the current leader
 /// @param bytes the size of all retained records
+@Encoded
 public record PartitionOffsets(long start, long end, long stableEnd, int leaderEpoch, long bytes) {}

@@ -1,6 +1,7 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Tag;
 
 import org.jspecify.annotations.Nullable;
 
@@ -145,8 +146,10 @@ public interface ProducerTransactions {
     sealed interface Outcome {}
 
     /// @param producer the id and epoch to use from now on
+    @Tag(1)
     record Done(Producer producer) implements Outcome {}
 
+    @Tag(0)
     record Rejected(Reason reason) implements Outcome {}
 
     enum Reason implements NumberedEnum {

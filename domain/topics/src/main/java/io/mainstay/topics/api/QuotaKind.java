@@ -1,9 +1,11 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.NumberedEnum;
+
 import org.jspecify.annotations.Nullable;
 
 /// The quantity that a quota limits. Each node enforces quotas independently.
-public enum QuotaKind {
+public enum QuotaKind implements NumberedEnum {
     /// Bytes per second of produce requests.
     PRODUCED("producer_byte_rate", 1),
     /// Bytes per second of fetch responses.
@@ -25,6 +27,7 @@ public enum QuotaKind {
     }
 
     /// The code stored on disk. Codes are never reused.
+    @Override
     public int number() {
         return number;
     }

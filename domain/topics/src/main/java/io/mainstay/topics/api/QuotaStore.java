@@ -1,5 +1,9 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -17,5 +21,17 @@ public interface QuotaStore {
     CompletableFuture<SettingsOutcome> change(List<Change> changes);
 
     /// @param value greater than 0; `null` removes the quota
-    record Change(QuotaEntity entity, QuotaKind kind, @Nullable Double value) {}
+    record Change(
+            QuotaEntity entity, QuotaKind kind, @CodedBy(Change.class) @Nullable Double value) {
+
+        /// Writes the bits of the value, or 0.
+        public static void write(FieldWriter out, @Nullable Double value) {
+            out.number(value == null ? 0 : Double.doubleToLongBits(value));
+        }
+
+        public static @Nullable Double read(FieldReader in) {
+            long bits = in.number();
+            return bits == 0 ? null : Double.longBitsToDouble(bits);
+        }
+    }
 }

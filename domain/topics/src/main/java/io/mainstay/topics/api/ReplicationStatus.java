@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.codec.Encoded;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -55,6 +57,7 @@ public interface ReplicationStatus {
     /// A raft group as its leader sees it.
     ///
     /// @param replicas all replicas, including the leader
+    @Encoded
     record Quorum(int leader, int epoch, long highWatermark, List<Replica> replicas) {}
 
     /// A replica of a raft group.

@@ -1,6 +1,8 @@
 package io.mainstay.topics.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
 import java.util.List;
 
@@ -10,7 +12,10 @@ import java.util.List;
 /// @param start the first offset that is not settled; [#UNKNOWN] before the first read
 /// @param ranges the states of offsets from `start` on, in offset order; offsets that are not
 ///     listed were never delivered
+@Encoded
 public record ShareProgress(int epoch, long start, List<Range> ranges) {
+
+    public static final FieldCodec<ShareProgress> CODEC = FieldCodec.of(ShareProgress.class);
 
     public static final long UNKNOWN = -1;
 

@@ -1,5 +1,6 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.HeapLimit;
 
 import org.jspecify.annotations.Nullable;
@@ -195,6 +196,7 @@ public interface TopicStore {
     }
 
     /// A record that was found by its timestamp.
+    @Encoded
     record TimedOffset(long offset, long timestampMs, int leaderEpoch) {}
 
     /// @param epoch -1 if there is no such epoch

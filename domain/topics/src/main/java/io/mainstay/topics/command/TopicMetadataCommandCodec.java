@@ -3,8 +3,7 @@ package io.mainstay.topics.command;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.topics.api.ArrivalMark;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
@@ -15,15 +14,11 @@ import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
 import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
-import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
 import io.mainstay.topics.command.TopicMetadataCommand.Pin;
 import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,10 +26,7 @@ import java.util.UUID;
 
 /// Encodes and decodes a [TopicMetadataCommand]: id (two numbers), kind, topic name, then the
 /// fields of that kind.
-public final class TopicMetadataCommandCodec {
-
-    /// The format level of a [LegacyChange].
-    public static final int LEVEL = 2;
+final class TopicMetadataCommandCodec {
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
@@ -55,126 +47,38 @@ public final class TopicMetadataCommandCodec {
     /// Has a zero id and nothing else.
     private static final int ASSIGN_SERIALS = 12;
 
+    private static final UUID NO_ID = new UUID(0, 0);
+    private static final FieldCodec<Pin> PIN = FieldCodec.of(Pin.class);
+
     private TopicMetadataCommandCodec() {}
 
-    /// The format level that a command needs.
-    public static int level(TopicMetadataCommand command) {
-        return command instanceof LegacyChange ? LEVEL : FormatLevel.V0_3;
-    }
-
-    public static ByteBuffer encode(TopicMetadataCommand command) {
-        return switch (command) {
-            case Change(UUID id, TopicChange change) -> encodeChange(begin(id), change, ENFORCED);
-            case LegacyChange(UUID id, TopicChange change) -> encodeChange(begin(id), change, 0);
+    static void write(FieldWriter out, TopicMetadataCommand command) {
+        switch (command) {
+            case Change(UUID id, TopicChange change) -> writeChange(out.uuid(id), change, ENFORCED);
+            case LegacyChange(UUID id, TopicChange change) -> writeChange(out.uuid(id), change, 0);
             case AssignedChange(UUID id, TopicChange change, List<Pin> partitions) -> {
-                FieldWriter out = begin(id).number(ASSIGNED_CHANGE);
-                FieldLists.write(out, partitions, TopicMetadataCommandCodec::writePin);
-                yield encodeChange(out, change, ENFORCED);
+                PIN.writeAll(out.uuid(id).number(ASSIGNED_CHANGE), partitions);
+                writeChange(out, change, ENFORCED);
             }
-            case AssignSerials _ -> begin(new UUID(0, 0)).number(ASSIGN_SERIALS).finish();
-            case Reassign reassign -> {
-                FieldWriter out = begin(new UUID(0, 0)).number(REASSIGN);
-                writeReassign(out, reassign);
-                yield out.finish();
-            }
-            case MarkArrivals(UUID id, String name, var marks) -> {
-                FieldWriter out = begin(id).number(MARK_ARRIVALS).text(name);
-                writeMarks(marks, out);
-                yield out.finish();
-            }
-        };
-    }
-
-    private static FieldWriter begin(UUID id) {
-        return new FieldWriter(128)
-                .number(id.getMostSignificantBits())
-                .number(id.getLeastSignificantBits());
-    }
-
-    /// Writes the number of marks, then the partition, end offset and time of each.
-    public static void writeMarks(Map<Integer, ArrivalMark> marks, FieldWriter out) {
-        out.number(marks.size());
-        new TreeMap<>(marks)
-                .forEach(
-                        (partition, mark) ->
-                                out.number(partition)
-                                        .number(mark.endOffset())
-                                        .number(mark.timeMs()));
-    }
-
-    public static Map<Integer, ArrivalMark> readMarks(FieldReader in) {
-        Map<Integer, ArrivalMark> marks = new TreeMap<>();
-        for (int left = in.count(3); left > 0; left--) {
-            marks.put((int) in.number(), new ArrivalMark(in.number(), in.number()));
+            case AssignSerials _ -> out.uuid(NO_ID).number(ASSIGN_SERIALS);
+            case Reassign reassign ->
+                    Reassign.FIELDS_CODEC.write(out.uuid(NO_ID).number(REASSIGN), reassign);
+            case MarkArrivals(UUID id, String name, var marks) ->
+                    MarkArrivals.MARKS_CODEC.write(
+                            out.uuid(id).number(MARK_ARRIVALS).text(name), marks);
         }
-        return Collections.unmodifiableMap(marks);
     }
 
-    private static void writePin(FieldWriter out, Pin pin) {
-        FieldLists.write(out.number(pin.group()), pin.nodes(), (_, node) -> out.number(node));
-    }
-
-    private static Pin readPin(FieldReader in) {
-        return new Pin((int) in.number(), FieldLists.readInts(in));
-    }
-
-    public static void writeReassign(FieldWriter out, Reassign reassign) {
-        writePin(out, reassign.pin());
-        FieldLists.write(
-                out,
-                reassign.partitions(),
-                (_, each) -> out.text(each.topic()).number(each.index()));
-    }
-
-    public static Reassign readReassign(FieldReader in) {
-        return new Reassign(
-                readPin(in),
-                FieldLists.read(in, _ -> new PartitionName(in.text(), (int) in.number())));
-    }
-
-    private static ByteBuffer encodeChange(FieldWriter out, TopicChange change, int kindOffset) {
-        switch (change) {
-            case Create(String name, int partitions, var settings, int factor) -> {
-                out.number(CREATE + kindOffset).text(name).number(partitions);
-                write(settings, out);
-                if (factor != 0 && kindOffset == ENFORCED) {
-                    out.number(factor);
-                }
-            }
-            case Delete(String name) -> out.number(DELETE + kindOffset).text(name);
-            case Grow(String name, int partitions) ->
-                    out.number(GROW + kindOffset).text(name).number(partitions);
-            case Configure(String name, var settings) -> {
-                out.number(CONFIGURE + kindOffset).text(name);
-                write(settings, out);
-            }
-        }
-        return out.finish();
-    }
-
-    static void write(Map<String, ? extends @Nullable String> settings, FieldWriter out) {
-        out.number(settings.size());
-        new TreeMap<>(settings)
-                .forEach(
-                        (key, value) ->
-                                out.text(key)
-                                        .bytesOrNull(
-                                                value == null
-                                                        ? null
-                                                        : value.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    public static TopicMetadataCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.requireSupported(version);
-        FieldReader in = new FieldReader(bytes);
-        UUID id = new UUID(in.number(), in.number());
+    static TopicMetadataCommand read(FieldReader in) {
+        UUID id = in.uuid();
         int kind = (int) in.number();
         return switch (kind) {
-            case MARK_ARRIVALS -> new MarkArrivals(id, in.text(), readMarks(in));
+            case MARK_ARRIVALS ->
+                    new MarkArrivals(id, in.text(), MarkArrivals.MARKS_CODEC.read(in));
             case ASSIGN_SERIALS -> new AssignSerials();
-            case REASSIGN -> readReassign(in);
+            case REASSIGN -> Reassign.FIELDS_CODEC.read(in);
             case ASSIGNED_CHANGE -> {
-                List<Pin> partitions = FieldLists.read(in, TopicMetadataCommandCodec::readPin);
+                List<Pin> partitions = PIN.readAll(in);
                 yield new AssignedChange(id, readChange((int) in.number(), in), partitions);
             }
             default ->
@@ -184,6 +88,31 @@ public final class TopicMetadataCommandCodec {
         };
     }
 
+    private static void writeChange(FieldWriter out, TopicChange change, int kindOffset) {
+        switch (change) {
+            case Create(String name, int partitions, var settings, int factor) -> {
+                out.number(CREATE + kindOffset).text(name).number(partitions);
+                writeSettings(settings, out);
+                if (factor != 0 && kindOffset == ENFORCED) {
+                    out.number(factor);
+                }
+            }
+            case Delete(String name) -> out.number(DELETE + kindOffset).text(name);
+            case Grow(String name, int partitions) ->
+                    out.number(GROW + kindOffset).text(name).number(partitions);
+            case Configure(String name, var settings) -> {
+                out.number(CONFIGURE + kindOffset).text(name);
+                writeSettings(settings, out);
+            }
+        }
+    }
+
+    private static void writeSettings(
+            Map<String, ? extends @Nullable String> settings, FieldWriter out) {
+        out.number(settings.size());
+        new TreeMap<>(settings).forEach((key, value) -> out.text(key).textOrNull(value));
+    }
+
     private static TopicChange readChange(int kind, FieldReader in) {
         String name = in.text();
         return switch (kind <= CONFIGURE ? kind : kind - ENFORCED) {
@@ -191,21 +120,19 @@ public final class TopicMetadataCommandCodec {
                     new Create(
                             name,
                             (int) in.number(),
-                            withoutNulls(read(in)),
+                            withoutNulls(readSettings(in)),
                             in.hasMore() ? (int) in.number() : 0);
             case DELETE -> new Delete(name);
             case GROW -> new Grow(name, (int) in.number());
-            case CONFIGURE -> new Configure(name, read(in));
+            case CONFIGURE -> new Configure(name, readSettings(in));
             default -> throw new Check.InvariantViolation("Unknown topic command kind " + kind);
         };
     }
 
-    static Map<String, @Nullable String> read(FieldReader in) {
+    private static Map<String, @Nullable String> readSettings(FieldReader in) {
         Map<String, @Nullable String> settings = new TreeMap<>();
         for (int left = in.count(2); left > 0; left--) {
-            String key = in.text();
-            byte[] value = in.bytesOrNull();
-            settings.put(key, value == null ? null : new String(value, StandardCharsets.UTF_8));
+            settings.put(in.text(), in.textOrNull());
         }
         return settings;
     }

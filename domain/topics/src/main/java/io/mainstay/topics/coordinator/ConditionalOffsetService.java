@@ -2,14 +2,13 @@ package io.mainstay.topics.coordinator;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.topics.api.CommittedOffset;
 import io.mainstay.topics.api.ConditionalOffsets;
 import io.mainstay.topics.api.TopicView;
-import io.mainstay.topics.command.FieldLists;
 
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -31,10 +30,13 @@ record ConditionalOffsetService(GroupOffsetService groups, OffsetRequestHandler 
     private static final long TIMEOUT_MS = 4_000;
     private static final SwapResult CONFLICT = new SwapResult(false, "");
 
+    @Encoded
     record Fetch(String namespace, String group, List<Long> partitions) {}
 
+    @Encoded
     record Fetched(long partition, CommittedOffset committed) {}
 
+    @Encoded
     record Swap(
             String namespace,
             String group,
@@ -43,56 +45,22 @@ record ConditionalOffsetService(GroupOffsetService groups, OffsetRequestHandler 
             CommittedOffset next) {}
 
     /// @param error empty unless the commit was rejected
+    @Encoded
     record SwapResult(boolean isSet, String error) {}
 
     static final RpcMethod<Fetch, List<Fetched>> FETCH =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_FETCH_COMMITTED,
                     TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, fetch) ->
-                                    FieldLists.write(
-                                            out.text(fetch.namespace).text(fetch.group),
-                                            fetch.partitions,
-                                            FieldWriter::number),
-                            in ->
-                                    new Fetch(
-                                            in.text(),
-                                            in.text(),
-                                            FieldLists.read(in, FieldReader::number))),
-                    RpcMethod.Codec.ofFields(
-                            (out, all) ->
-                                    FieldLists.write(
-                                            out,
-                                            all,
-                                            (_, one) ->
-                                                    write(
-                                                            out.number(one.partition),
-                                                            one.committed)),
-                            in -> FieldLists.read(in, _ -> new Fetched(in.number(), read(in)))));
+                    FieldCodec.of(Fetch.class),
+                    FieldCodec.of(Fetched.class).list());
 
     static final RpcMethod<Swap, SwapResult> SWAP =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_SWAP_OFFSET,
                     TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, swap) -> {
-                                out.text(swap.namespace).text(swap.group).number(swap.partition);
-                                write(out, swap.expected);
-                                write(out, swap.next);
-                            },
-                            in -> new Swap(in.text(), in.text(), in.number(), read(in), read(in))),
-                    RpcMethod.Codec.ofFields(
-                            (out, result) -> out.flag(result.isSet).text(result.error),
-                            in -> new SwapResult(in.flag(), in.text())));
-
-    private static void write(FieldWriter out, CommittedOffset committed) {
-        out.number(committed.offset()).text(committed.metadata());
-    }
-
-    private static CommittedOffset read(FieldReader in) {
-        return new CommittedOffset(in.number(), in.text());
-    }
+                    FieldCodec.of(Swap.class),
+                    FieldCodec.of(SwapResult.class));
 
     static void serve(LeaderCalls leaders, Function<String, ConditionalOffsetService> byNamespace) {
         leaders.serve(

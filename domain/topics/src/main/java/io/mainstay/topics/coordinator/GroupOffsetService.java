@@ -3,8 +3,8 @@ package io.mainstay.topics.coordinator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Result;
@@ -13,7 +13,6 @@ import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
-import io.mainstay.topics.command.FieldLists;
 
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -40,40 +39,25 @@ import java.util.function.Function;
 final class GroupOffsetService implements GroupOffsetStore {
     private static final long TIMEOUT_MS = 4_000;
 
+    @Encoded
     record CommitRequest(String namespace, String group, List<Commit> commits) {}
 
+    @Encoded
     record FetchRequest(String namespace, String group, long partition) {}
 
     static final RpcMethod<CommitRequest, String> COMMIT =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_COMMIT_OFFSETS,
                     TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, request) ->
-                                    FieldLists.write(
-                                            out.text(request.namespace).text(request.group),
-                                            request.commits,
-                                            GroupOffsetService::writeCommit),
-                            in ->
-                                    new CommitRequest(
-                                            in.text(),
-                                            in.text(),
-                                            FieldLists.read(in, GroupOffsetService::readCommit))),
-                    RpcMethod.Codec.ofFields(FieldWriter::text, FieldReader::text));
+                    FieldCodec.of(CommitRequest.class),
+                    FieldCodec.TEXT);
 
     static final RpcMethod<FetchRequest, ReaderOffsets> FETCH =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_FETCH_OFFSET,
                     TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, request) ->
-                                    out.text(request.namespace)
-                                            .text(request.group)
-                                            .number(request.partition),
-                            in -> new FetchRequest(in.text(), in.text(), in.number())),
-                    RpcMethod.Codec.ofFields(
-                            (out, stored) -> out.number(stored.offset()).text(stored.metadata()),
-                            in -> new ReaderOffsets(in.number(), in.text())));
+                    FieldCodec.of(FetchRequest.class),
+                    FieldCodec.of(ReaderOffsets.class));
 
     private final OffsetRequestHandler offsets;
     private final CoordinatorPartitions partitions;
@@ -92,21 +76,6 @@ final class GroupOffsetService implements GroupOffsetStore {
         this.partitions = partitions;
         this.leaders = leaders;
         this.clock = clock;
-    }
-
-    private static void writeCommit(FieldWriter out, Commit commit) {
-        out.number(commit.partition()).number(commit.offset()).number(commit.reader());
-        FieldLists.write(out, commit.activeReaders(), (_, reader) -> out.number(reader));
-        FieldLists.write(out, commit.coveredReaders(), (_, reader) -> out.number(reader));
-    }
-
-    private static Commit readCommit(FieldReader in) {
-        return new Commit(
-                in.number(),
-                in.number(),
-                (int) in.number(),
-                FieldLists.readInts(in),
-                FieldLists.readInts(in));
     }
 
     static void serve(LeaderCalls leaders, Function<String, GroupOffsetService> byNamespace) {

@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupOffsetStore.Commit;
 import io.mainstay.topics.api.GroupOffsetStore.Position;
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A committed offset, with the positions of the group's readers in its metadata: `r<reader>:<offset>:<last active, Unix ms>;` for each, with `c` instead of `r` if it is covered. A reset or a Kafka consumer replaces the metadata, and so all positions.
+@Encoded
 record ReaderOffsets(long offset, String metadata) {
     /// How long an absent reader keeps its position: the default retention of its messages.
     static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);

@@ -128,10 +128,8 @@ public final class TransactionStateStore {
             return CompletableFuture.completedFuture(UNAVAILABLE);
         }
         EncodedCommand encoded =
-                new EncodedCommand(
-                        command.level(),
-                        ProducerTransactionCommand.encode(command),
-                        command.endsTransaction());
+                EncodedCommand.of(
+                        ProducerTransactionCommand.CODEC, command, command.endsTransaction());
         CompletableFuture<Outcome> reply = new CompletableFuture<>();
         Consumer<Result<Outcome>> done = result -> reply.complete(result.orElse(UNAVAILABLE));
         if (asLeader) {

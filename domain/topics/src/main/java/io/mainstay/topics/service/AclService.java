@@ -52,9 +52,9 @@ final class AclService implements AclStore {
         }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
-                new EncodedCommand(
-                        AclCommand.LEVEL,
-                        new AclCommand(List.copyOf(added), List.copyOf(removed)).encode(),
+                EncodedCommand.of(
+                        AclCommand.CODEC,
+                        new AclCommand(List.copyOf(added), List.copyOf(removed)),
                         !removed.isEmpty()),
                 reply -> result.complete(SettingsOutcomes.of(reply)));
         return result;

@@ -102,9 +102,9 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
         }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
-                new EncodedCommand(
-                        GroupSettingCommand.LEVEL,
-                        new GroupSettingCommand(group, new TreeMap<>(updates)).encode(),
+                EncodedCommand.of(
+                        GroupSettingCommand.CODEC,
+                        new GroupSettingCommand(group, new TreeMap<>(updates)),
                         false),
                 reply -> result.complete(SettingsOutcomes.of(reply)));
         return result;

@@ -1,11 +1,9 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
-import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.topics.api.HeldRecord;
 import io.mainstay.topics.api.HeldRecords.Counts;
@@ -26,10 +24,13 @@ final class HeldRpcs {
 
     private HeldRpcs() {}
 
+    @Encoded
     record HeldKey(long partition, long number) {}
 
+    @Encoded
     record HeldBatch(HeldRecord status, byte[] batch) {}
 
+    @Encoded
     record ListRequest(long partition, boolean half, long from, int max) {}
 
     /// Runs at the leader, and returns the batch if it is held.
@@ -37,36 +38,23 @@ final class HeldRpcs {
             new RpcMethod<>(
                     RpcMethod.Numbers.HELD_READ,
                     TIMEOUT_MS,
-                    Codec.ofFields(HeldRpcs::writeKey, HeldRpcs::readKey),
-                    PartitionRpcs.listOf(
-                            (out, held) -> writeStatus(out, held.status).bytes(held.batch),
-                            in -> new HeldBatch(readStatus(in), in.bytes())));
+                    FieldCodec.of(HeldKey.class),
+                    FieldCodec.of(HeldBatch.class).list());
 
     /// Asks a node to check half messages with its producers. Returns those for which it had one.
     static final RpcMethod<List<HeldKey>, List<HeldKey>> CHECK =
             new RpcMethod<>(
                     RpcMethod.Numbers.HELD_CHECK,
                     TIMEOUT_MS,
-                    PartitionRpcs.listOf(HeldRpcs::writeKey, HeldRpcs::readKey),
-                    PartitionRpcs.listOf(HeldRpcs::writeKey, HeldRpcs::readKey));
+                    FieldCodec.of(HeldKey.class).list(),
+                    FieldCodec.of(HeldKey.class).list());
 
     static final Query<PartitionsMachine, ListRequest, List<HeldRecord>> LIST =
             new Query<>(
                     MachineId.LOGS,
                     2,
-                    Codec.ofFields(
-                            (out, list) ->
-                                    out.number(list.partition)
-                                            .flag(list.half)
-                                            .number(list.from)
-                                            .number(list.max),
-                            in ->
-                                    new ListRequest(
-                                            in.number(),
-                                            in.flag(),
-                                            in.number(),
-                                            (int) in.number())),
-                    PartitionRpcs.listOf(HeldRpcs::writeStatus, HeldRpcs::readStatus),
+                    FieldCodec.of(ListRequest.class),
+                    FieldCodec.of(HeldRecord.class).list(),
                     HeldRpcs::list);
 
     /// Takes topic numbers.
@@ -74,15 +62,8 @@ final class HeldRpcs {
             new Query<>(
                     MachineId.LOGS,
                     3,
-                    PartitionRpcs.listOf(
-                            (out, topic) -> out.number(topic), in -> (int) in.number()),
-                    PartitionRpcs.byPartition(
-                            (out, counts) ->
-                                    out.number(counts.delayed())
-                                            .number(counts.half())
-                                            .number(counts.unresolved())
-                                            .number(counts.bytes()),
-                            in -> new Counts(in.number(), in.number(), in.number(), in.number())),
+                    FieldCodec.INT.list(),
+                    FieldCodec.of(Counts.class).by(FieldCodec.LONG),
                     HeldRpcs::counts);
 
     private static List<HeldRecord> list(PartitionsMachine machine, ListRequest request) {
@@ -103,27 +84,5 @@ final class HeldRpcs {
                             }
                         });
         return counts;
-    }
-
-    private static void writeKey(FieldWriter out, HeldKey key) {
-        out.number(key.partition).number(key.number);
-    }
-
-    private static HeldKey readKey(FieldReader in) {
-        return new HeldKey(in.number(), in.number());
-    }
-
-    private static FieldWriter writeStatus(FieldWriter out, HeldRecord status) {
-        out.number(status.number()).number(status.state().number()).number(status.dueMs());
-        return out.number(status.checks()).number(status.bytes());
-    }
-
-    private static HeldRecord readStatus(FieldReader in) {
-        return new HeldRecord(
-                in.number(),
-                NumberedEnum.of(HeldRecord.State.class, in.number()),
-                in.number(),
-                (int) in.number(),
-                (int) in.number());
     }
 }

@@ -1,9 +1,9 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
@@ -13,7 +13,6 @@ import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
-import io.mainstay.topics.command.FieldLists;
 import io.mainstay.topics.command.QueueLockCommand;
 import io.mainstay.topics.state.QueueLocksMachine;
 
@@ -34,29 +33,17 @@ import java.util.function.Supplier;
 
 /// Implements [QueueLocks] with one command for each raft group. Thread-safe.
 final class QueueLockService implements QueueLocks {
+    @Encoded
     record HoldersRequest(String group, List<Long> partitions, long timeMs) {}
 
-    static final Codec<List<Long>> GRANTED =
-            PartitionRpcs.listOf(FieldWriter::number, FieldReader::number);
+    static final Codec<List<Long>> GRANTED = FieldCodec.LONG.list();
 
     static final Query<QueueLocksMachine, HoldersRequest, Map<Long, String>> HOLDERS =
             new Query<>(
                     MachineId.QUEUE_LOCKS,
                     1,
-                    Codec.ofFields(
-                            (out, request) -> {
-                                FieldLists.write(
-                                        out.text(request.group),
-                                        request.partitions,
-                                        FieldWriter::number);
-                                out.number(request.timeMs);
-                            },
-                            in ->
-                                    new HoldersRequest(
-                                            in.text(),
-                                            FieldLists.read(in, FieldReader::number),
-                                            in.number())),
-                    PartitionRpcs.byPartition(FieldWriter::text, FieldReader::text),
+                    FieldCodec.of(HoldersRequest.class),
+                    FieldCodec.TEXT.by(FieldCodec.LONG),
                     (machine, request) ->
                             machine.holders(request.group, request.partitions, request.timeMs));
 
@@ -120,8 +107,7 @@ final class QueueLockService implements QueueLocks {
                             // Consumers need their locks to drain a full disk.
                             locks.write(
                                     raftGroup,
-                                    new EncodedCommand(
-                                            QueueLockCommand.LEVEL, command.encode(), true),
+                                    EncodedCommand.of(QueueLockCommand.CODEC, command, true),
                                     result -> reply.complete(result.orElse(List.of())));
                             return reply.thenAccept(granted::addAll);
                         })

@@ -52,9 +52,9 @@ final class QuotaService implements QuotaStore {
         }
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
-                new EncodedCommand(
-                        QuotaCommand.LEVEL,
-                        new QuotaCommand(List.copyOf(updates)).encode(),
+                EncodedCommand.of(
+                        QuotaCommand.CODEC,
+                        new QuotaCommand(List.copyOf(updates)),
                         updates.stream().allMatch(update -> update.value() == null)),
                 reply -> result.complete(SettingsOutcomes.of(reply)));
         return result;

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
@@ -47,7 +48,7 @@ final class ReplicaTracker implements ReplicationStatus {
                     RpcMethod.Numbers.LOG_REPLICAS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     RpcMethod.ACK,
-                    new QuorumCodec());
+                    FieldCodec.of(Quorum.class).by(FieldCodec.INT));
 
     private final int self;
     private final RaftGroup meta;

@@ -121,9 +121,9 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore 
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         service.write(
                 raftGroup,
-                new EncodedCommand(
-                        ShareCommand.LEVEL,
-                        new ShareCommand(kind, key, term, progress).encode(),
+                EncodedCommand.of(
+                        ShareCommand.CODEC,
+                        new ShareCommand(kind, key, term, progress),
                         kind != Kind.INITIALIZE),
                 result -> applied.complete(result.orElse(false)));
         return applied;

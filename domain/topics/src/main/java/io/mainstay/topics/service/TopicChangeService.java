@@ -27,7 +27,6 @@ import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
 import io.mainstay.topics.command.TopicMetadataCommand.Pin;
 import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.rules.TopicRules;
@@ -412,10 +411,7 @@ final class TopicChangeService {
     private void write(
             TopicMetadataCommand command, boolean freesSpace, Consumer<TopicChangeOutcome> done) {
         changes.write(
-                new EncodedCommand(
-                        TopicMetadataCommandCodec.level(command),
-                        TopicMetadataCommandCodec.encode(command),
-                        freesSpace),
+                EncodedCommand.of(TopicMetadataCommand.CODEC, command, freesSpace),
                 result ->
                         done.accept(
                                 result.orElse(

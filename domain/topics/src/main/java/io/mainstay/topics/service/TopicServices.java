@@ -1,9 +1,9 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
@@ -61,7 +61,7 @@ record TopicServices(
                         .build(),
                 ReplicatedService.builder(
                                 MachineId.SHARES, GroupInfo::isData, _ -> new SharesMachine())
-                        .replies(RpcMethod.Codec.FLAG)
+                        .replies(FieldCodec.FLAG)
                         .query(PartitionRpcs.SHARE_PROGRESS)
                         .build(),
                 ReplicatedService.builder(

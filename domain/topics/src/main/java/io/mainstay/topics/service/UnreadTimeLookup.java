@@ -1,7 +1,7 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
@@ -10,7 +10,6 @@ import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.BatchHeader;
-import io.mainstay.topics.command.FieldLists;
 import io.mainstay.topics.view.AbortedTransactionEntry;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
@@ -48,23 +47,15 @@ record UnreadTimeLookup(
 
     private static final int MAX_SKIPPED_BATCHES = 100;
 
+    @Encoded
     record Position(long partition, long offset) {}
 
     private static final RpcMethod<List<Position>, List<Long>> TIMES =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_UNREAD_TIMES,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.ofFields(
-                            (out, all) ->
-                                    FieldLists.write(
-                                            out,
-                                            all,
-                                            (_, each) ->
-                                                    out.number(each.partition).number(each.offset)),
-                            in -> FieldLists.read(in, _ -> new Position(in.number(), in.number()))),
-                    RpcMethod.Codec.ofFields(
-                            (out, all) -> FieldLists.write(out, all, FieldWriter::number),
-                            in -> FieldLists.read(in, FieldReader::number)));
+                    FieldCodec.of(Position.class).list(),
+                    FieldCodec.LONG.list());
 
     void serve() {
         leaders.serve(

@@ -12,7 +12,6 @@ import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.command.AclCommand;
 
-import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /// Stores the ACLs in `meta`. A reply is empty on success, otherwise an error message.
@@ -24,6 +23,10 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
     private final NamespaceBytes heapBytes = new NamespaceBytes();
     private boolean changed;
     private volatile AclSet view = AclSet.NONE;
+
+    public AclsMachine() {
+        super(MachineId.ACLS, AclCommand.CODEC);
+    }
 
     /// Returns the ACLs as of the last published command. Any thread.
     public AclSet view() {
@@ -41,16 +44,6 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
                 + 2 * HeapSize.of(acl.name())
                 + HeapSize.of(acl.principal())
                 + HeapSize.of(acl.host());
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.ACLS;
-    }
-
-    @Override
-    public AclCommand decode(int version, ByteBuffer command) {
-        return AclCommand.decode(version, command);
     }
 
     @Override
@@ -79,13 +72,13 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
 
     @Override
     protected void write(FieldWriter out, Runnable endOfItem) {
-        AclCommand.write(acls, out);
+        KafkaAcl.CODEC.writeAll(out, acls);
     }
 
     @Override
     protected void read(FieldReader in) {
         acls.clear();
-        acls.addAll(AclCommand.read(in));
+        acls.addAll(KafkaAcl.CODEC.readAll(in));
         changed = true;
     }
 }

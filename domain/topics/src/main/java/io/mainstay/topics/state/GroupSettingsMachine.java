@@ -12,7 +12,6 @@ import io.mainstay.topics.command.GroupSettingCommand;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,6 +31,10 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
     private final Map<String, Map<String, String>> views = new ConcurrentHashMap<>();
     private final NamespaceBytes heapBytes = new NamespaceBytes();
     private @Nullable BiConsumer<String, Map<String, String>> listener;
+
+    public GroupSettingsMachine() {
+        super(MachineId.GROUP_SETTINGS, GroupSettingCommand.CODEC);
+    }
 
     /// Returns a group's non-default settings as of the last published command. Any thread.
     public Map<String, String> overrides(String group) {
@@ -62,16 +65,6 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
             }
         }
         return bytes == 0 ? 0 : bytes + GROUP_BYTES + HeapSize.of(group);
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.GROUP_SETTINGS;
-    }
-
-    @Override
-    public GroupSettingCommand decode(int version, ByteBuffer command) {
-        return GroupSettingCommand.decode(version, command);
     }
 
     @Override
@@ -128,7 +121,9 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
         out.number(groups.size());
         groups.forEach(
                 (group, settings) ->
-                        new GroupSettingCommand(group, new LinkedHashMap<>(settings)).write(out));
+                        GroupSettingCommand.CODEC.write(
+                                out,
+                                new GroupSettingCommand(group, new LinkedHashMap<>(settings))));
     }
 
     @Override
@@ -136,7 +131,7 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
         groups.keySet().forEach(group -> changed.put(group, Map.of()));
         groups.clear();
         for (long left = in.number(); left > 0; left--) {
-            apply(0, 0, GroupSettingCommand.read(in));
+            apply(0, 0, GroupSettingCommand.CODEC.read(in));
         }
     }
 }

@@ -2,11 +2,9 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.topics.command.FieldLists;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
 import io.mainstay.topics.command.TopicMetadataCommand.Pin;
 import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -57,20 +55,18 @@ final class PinTable {
     /// Writes nothing if there are no pins, so it must come last in the snapshot.
     void write(FieldWriter out) {
         if (!isEmpty()) {
-            FieldLists.write(
+            Reassign.FIELDS_CODEC.writeAll(
                     out,
-                    byGroup.values(),
-                    (_, entry) ->
-                            TopicMetadataCommandCodec.writeReassign(
-                                    out, new Reassign(entry.pin, List.copyOf(entry.holders))));
+                    byGroup.values().stream()
+                            .map(entry -> new Reassign(entry.pin, List.copyOf(entry.holders)))
+                            .toList());
         }
     }
 
     void restore(FieldReader in) {
         byGroup.clear();
         if (in.hasMore()) {
-            FieldLists.read(in, TopicMetadataCommandCodec::readReassign)
-                    .forEach(each -> put(each.pin(), each.partitions()));
+            Reassign.FIELDS_CODEC.readAll(in).forEach(each -> put(each.pin(), each.partitions()));
         }
     }
 }

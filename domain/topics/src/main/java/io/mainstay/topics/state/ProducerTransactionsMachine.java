@@ -10,6 +10,7 @@ import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.ProducerTransactions.EndReason;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -105,7 +106,7 @@ public final class ProducerTransactionsMachine
 
     @Override
     public ProducerTransactionCommand decode(int version, ByteBuffer command) {
-        return ProducerTransactionCommand.decode(version, command);
+        return EncodedCommand.decode(ProducerTransactionCommand.CODEC, version, command);
     }
 
     @Override

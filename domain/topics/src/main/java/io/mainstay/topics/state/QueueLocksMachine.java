@@ -11,7 +11,6 @@ import io.mainstay.topics.command.QueueLockCommand;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +42,10 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
     private final NamespaceBytes heapBytes = new NamespaceBytes();
     private long purgedMs;
 
+    public QueueLocksMachine() {
+        super(MachineId.QUEUE_LOCKS, QueueLockCommand.CODEC);
+    }
+
     /// Returns the estimated heap. Any thread.
     public NamespaceBytes heapBytes() {
         return heapBytes;
@@ -69,16 +72,6 @@ public final class QueueLocksMachine extends SmallMachine<QueueLockCommand, List
                 each.remove();
             }
         }
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.QUEUE_LOCKS;
-    }
-
-    @Override
-    public QueueLockCommand decode(int version, ByteBuffer command) {
-        return QueueLockCommand.decode(version, command);
     }
 
     @Override

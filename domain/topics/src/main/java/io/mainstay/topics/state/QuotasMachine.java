@@ -12,7 +12,6 @@ import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaStore.Change;
 import io.mainstay.topics.command.QuotaCommand;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -31,6 +30,10 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
     /// The view to publish next. Each command replaces it instead of modifying it.
     private QuotaSet next = view;
 
+    public QuotasMachine() {
+        super(MachineId.QUOTAS, QuotaCommand.CODEC);
+    }
+
     /// Returns the quotas as of the last published command. Any thread.
     public QuotaSet view() {
         return view;
@@ -45,16 +48,6 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
         return ENTITY_BYTES
                 + HeapSize.of(Objects.toString(entity.user(), ""))
                 + HeapSize.of(Objects.toString(entity.client(), ""));
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.QUOTAS;
-    }
-
-    @Override
-    public QuotaCommand decode(int version, ByteBuffer command) {
-        return QuotaCommand.decode(version, command);
     }
 
     @Override
@@ -102,13 +95,13 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
                         (entity, rates) ->
                                 rates.forEach(
                                         (kind, value) -> all.add(new Change(entity, kind, value))));
-        QuotaCommand.write(all, out);
+        QuotaCommand.CODEC.write(out, new QuotaCommand(all));
     }
 
     @Override
     protected void read(FieldReader in) {
         TreeMap<QuotaEntity, Map<QuotaKind, Double>> restored = new TreeMap<>();
-        QuotaCommand.read(in).forEach(change -> change(restored, change));
+        QuotaCommand.CODEC.read(in).changes().forEach(change -> change(restored, change));
         next = new QuotaSet(restored);
     }
 }

@@ -3,6 +3,8 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
@@ -14,7 +16,6 @@ import io.mainstay.topics.command.ShareCommand.Kind;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +34,15 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
     private final NamespaceBytes heapBytes = new NamespaceBytes();
     private volatile @Nullable LongConsumer listener;
 
-    private record StoredProgress(int leaderEpoch, ShareProgress progress) {}
+    @Encoded
+    record StoredProgress(int leaderEpoch, ShareProgress progress) {}
+
+    private static final FieldCodec<StoredProgress> PROGRESS_CODEC =
+            FieldCodec.of(StoredProgress.class);
+
+    public SharesMachine() {
+        super(MachineId.SHARES, ShareCommand.CODEC);
+    }
 
     /// Sets the callback that receives the id of each partition whose progress changed, on the
     /// apply thread. Set it before the raft group starts, or on that thread.
@@ -63,16 +72,6 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
                 : PROGRESS_BYTES
                         + HeapSize.of(key.group())
                         + (long) RANGE_BYTES * progress.ranges().size();
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.SHARES;
-    }
-
-    @Override
-    public ShareCommand decode(int version, ByteBuffer command) {
-        return ShareCommand.decode(version, command);
     }
 
     @Override
@@ -130,7 +129,10 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
     protected void write(FieldWriter out, Runnable endOfItem) {
         out.number(table.size());
         table.forEach(
-                (key, stored) -> ShareCommand.write(key, stored.leaderEpoch, stored.progress, out));
+                (key, stored) -> {
+                    ShareGroupPartition.CODEC.write(out, key);
+                    PROGRESS_CODEC.write(out, stored);
+                });
     }
 
     @Override
@@ -138,9 +140,9 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
         table.keySet().forEach(key -> changed.put(key, true));
         table.clear();
         for (long left = in.number(); left > 0; left--) {
-            ShareCommand stored = ShareCommand.read(Kind.UPDATE, in);
-            table.put(stored.key(), new StoredProgress(stored.leaderEpoch(), stored.progress()));
-            changed.put(stored.key(), true);
+            ShareGroupPartition key = ShareGroupPartition.CODEC.read(in);
+            table.put(key, PROGRESS_CODEC.read(in));
+            changed.put(key, true);
         }
     }
 }

@@ -5,12 +5,14 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupConstraints;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.TopicChange;
@@ -24,7 +26,6 @@ import io.mainstay.topics.api.TopicChangeOutcome.Reason;
 import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
-import io.mainstay.topics.command.FieldLists;
 import io.mainstay.topics.command.TopicMetadataCommand;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignSerials;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
@@ -34,7 +35,6 @@ import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
 import io.mainstay.topics.command.TopicMetadataCommand.Pin;
 import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +129,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
 
     @Override
     public TopicMetadataCommand decode(int version, ByteBuffer command) {
-        return TopicMetadataCommandCodec.decode(version, command);
+        return EncodedCommand.decode(TopicMetadataCommand.CODEC, version, command);
     }
 
     @Override
@@ -421,8 +421,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             topic.settings().forEach((key, value) -> out.text(key).text(value));
             if (extended) {
                 out.number(topic.legacy() ? 1 : 0);
-                TopicMetadataCommandCodec.writeMarks(topic.arrivalMarks(), out);
-                FieldLists.write(out, topic.serials(), (_, serial) -> out.number(serial));
+                TopicMetadataCommand.MarkArrivals.MARKS_CODEC.write(out, topic.arrivalMarks());
+                FieldCodec.INT.writeAll(out, topic.serials());
             }
         }
         if (extended) {
@@ -455,7 +455,10 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             }
             boolean legacy = version == LEGACY_SNAPSHOT || in.number() == 1;
             Map<Integer, ArrivalMark> marks =
-                    version == LEGACY_SNAPSHOT ? Map.of() : TopicMetadataCommandCodec.readMarks(in);
+                    version == LEGACY_SNAPSHOT
+                            ? Map.of()
+                            : Collections.unmodifiableMap(
+                                    TopicMetadataCommand.MarkArrivals.MARKS_CODEC.read(in));
             put(
                     new TopicView(
                             QualifiedName.namespaceOf(name),
@@ -466,9 +469,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                             sorted(settings),
                             legacy,
                             marks,
-                            version == LEGACY_SNAPSHOT
-                                    ? List.of()
-                                    : List.copyOf(FieldLists.readInts(in))));
+                            version == LEGACY_SNAPSHOT ? List.of() : FieldCodec.INT.readAll(in)));
         }
         lastSerial = version == LEGACY_SNAPSHOT ? 0 : (int) in.number();
         pins.restore(in);

@@ -18,7 +18,6 @@ import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.command.TopicMetadataCommand;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.view.PartitionView;
@@ -231,8 +230,8 @@ class CoordinatorSimulationTest {
                         new ProducerTransactionCommand.Complete("nobody", 1);
                 return new Command(
                         MachineId.PRODUCERS,
-                        nothing.level(),
-                        ProducerTransactionCommand.encode(nothing));
+                        ProducerTransactionCommand.CODEC.levelOf(nothing),
+                        ProducerTransactionCommand.CODEC.encode(nothing));
             }
             int index = (int) (number % TOPICS.size());
             String topic = TOPICS.get(index);
@@ -248,8 +247,8 @@ class CoordinatorSimulationTest {
                             new TopicChange.Create(topic, partitions, Map.of()));
             return new Command(
                     MachineId.TOPICS,
-                    TopicMetadataCommandCodec.level(create),
-                    TopicMetadataCommandCodec.encode(create));
+                    TopicMetadataCommand.CODEC.levelOf(create),
+                    TopicMetadataCommand.CODEC.encode(create));
         }
 
         @Override

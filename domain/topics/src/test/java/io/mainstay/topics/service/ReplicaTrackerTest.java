@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.ReplicationStatus.Quorum;
@@ -68,7 +69,9 @@ class ReplicaTrackerTest {
                                                 + unknown
                                                 + unknown
                                                 + "914e"));
-        assertThat(new QuorumCodec().write(Map.of(4, QUORUM))).isEqualTo(golden);
-        assertThat(new QuorumCodec().read(golden)).isEqualTo(Map.of(4, QUORUM));
+        assertThat(FieldCodec.of(Quorum.class).by(FieldCodec.INT).encode(Map.of(4, QUORUM)))
+                .isEqualTo(golden);
+        assertThat(FieldCodec.of(Quorum.class).by(FieldCodec.INT).decode(golden))
+                .isEqualTo(Map.of(4, QUORUM));
     }
 }

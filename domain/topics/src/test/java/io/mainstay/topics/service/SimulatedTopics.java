@@ -19,7 +19,6 @@ import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.command.TopicMetadataCommand;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
 
@@ -121,7 +120,7 @@ public abstract class SimulatedTopics implements SimWorkload {
                 ? new Command(
                         MachineId.TOPICS,
                         FormatLevel.V0_3,
-                        TopicMetadataCommandCodec.encode(
+                        TopicMetadataCommand.CODEC.encode(
                                 new TopicMetadataCommand.Change(new UUID(7, 7), create)))
                 : new Command(
                         MachineId.LOGS,

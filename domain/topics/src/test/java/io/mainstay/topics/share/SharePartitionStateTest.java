@@ -218,7 +218,7 @@ class SharePartitionStateTest {
     private static void write(
             SharesMachine table, Kind kind, ShareGroupPartition key, ShareProgress progress) {
         ShareCommand command = new ShareCommand(kind, key, 3, progress);
-        ShareCommand read = table.decode(ShareCommand.LEVEL, command.encode());
+        ShareCommand read = table.decode(ShareCommand.LEVEL, ShareCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
         assertThat(table.apply(0, 0, read).reply()).isTrue();
         table.publish(0);

@@ -104,7 +104,7 @@ class AclsMachineTest {
     }
 
     private static void apply(AclsMachine machine, AclCommand command) {
-        AclCommand read = machine.decode(AclCommand.LEVEL, command.encode());
+        AclCommand read = machine.decode(AclCommand.LEVEL, AclCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
         assertThat(machine.apply(0, 0, read).reply()).isEmpty();
         machine.publish(1);

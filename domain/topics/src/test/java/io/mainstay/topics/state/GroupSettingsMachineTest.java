@@ -19,7 +19,9 @@ class GroupSettingsMachineTest {
         Map<String, @Nullable String> change = new HashMap<>();
         change.put(key, value);
         GroupSettingCommand command = new GroupSettingCommand(group, change);
-        GroupSettingCommand read = machine.decode(GroupSettingCommand.LEVEL, command.encode());
+        GroupSettingCommand read =
+                machine.decode(
+                        GroupSettingCommand.LEVEL, GroupSettingCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
         assertThat(machine.apply(0, 0, read).reply()).isEmpty();
         machine.publish(1);

@@ -13,7 +13,6 @@ import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
 import io.mainstay.topics.command.TopicMetadataCommand.Pin;
 import io.mainstay.topics.command.TopicMetadataCommand.Reassign;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import org.junit.jupiter.api.Test;
 
@@ -46,8 +45,8 @@ class PartitionPlacerTest {
                         0,
                         0,
                         machine.decode(
-                                TopicMetadataCommandCodec.level(command),
-                                TopicMetadataCommandCodec.encode(command)))
+                                TopicMetadataCommand.CODEC.levelOf(command),
+                                TopicMetadataCommand.CODEC.encode(command)))
                 .reply();
     }
 

@@ -82,7 +82,7 @@ class PartitionSimulationTest {
             return new Command(
                     MachineId.PRODUCERS,
                     ProducerTransactionCommand.LEVEL,
-                    ProducerTransactionCommand.encode(command));
+                    ProducerTransactionCommand.CODEC.encode(command));
         }
 
         private static Command ofProducerMemory(RandomGenerator random) {

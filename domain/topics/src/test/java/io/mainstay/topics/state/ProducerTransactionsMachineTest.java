@@ -35,7 +35,7 @@ class ProducerTransactionsMachineTest {
                                 1_000,
                                 machine.decode(
                                         ProducerTransactionCommand.LEVEL,
-                                        ProducerTransactionCommand.encode(command)))
+                                        ProducerTransactionCommand.CODEC.encode(command)))
                         .reply();
         machine.publish(offset);
         return outcome;

@@ -26,7 +26,7 @@ class QuotasMachineTest {
         QuotaCommand command =
                 new QuotaCommand(
                         List.of(new Change(new QuotaEntity(user, client), PRODUCED, value)));
-        QuotaCommand read = machine.decode(QuotaCommand.LEVEL, command.encode());
+        QuotaCommand read = machine.decode(QuotaCommand.LEVEL, QuotaCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
         assertThat(machine.apply(0, 0, read).reply()).isEmpty();
         machine.publish(1);

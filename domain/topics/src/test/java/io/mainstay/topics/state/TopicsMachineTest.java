@@ -16,7 +16,6 @@ import io.mainstay.topics.command.TopicMetadataCommand;
 import io.mainstay.topics.command.TopicMetadataCommand.Change;
 import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
 import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
-import io.mainstay.topics.command.TopicMetadataCommandCodec;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +36,8 @@ class TopicsMachineTest {
                 0,
                 0,
                 machine.decode(
-                        TopicMetadataCommandCodec.level(command),
-                        TopicMetadataCommandCodec.encode(command)));
+                        TopicMetadataCommand.CODEC.levelOf(command),
+                        TopicMetadataCommand.CODEC.encode(command)));
         TopicsMachine restored = new TopicsMachine(() -> new SlotMap(2));
         machine.snapshot(bytes -> restored.restore(machine.writtenVersion(), bytes));
         restored.publish(0);

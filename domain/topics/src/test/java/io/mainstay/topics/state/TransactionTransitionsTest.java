@@ -32,7 +32,9 @@ class TransactionTransitionsTest {
 
     private Outcome apply(ProducerTransactionCommand command) {
         ProducerTransactionCommand decoded =
-                machine.decode(command.level(), ProducerTransactionCommand.encode(command));
+                machine.decode(
+                        ProducerTransactionCommand.CODEC.levelOf(command),
+                        ProducerTransactionCommand.CODEC.encode(command));
         Outcome outcome = machine.apply(0, timeMs, decoded).reply();
         machine.publish(0);
         return outcome;

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.memory.HeapSize;
 
 /// One direction of a branch (one service's part of a global transaction), forward to complete it
@@ -23,7 +24,7 @@ public record BranchLeg(
         String problem) {
 
     /// The numbers are persisted and must never be reused.
-    public enum State {
+    public enum State implements NumberedEnum {
         /// Not called yet.
         WAITING(1),
         /// A call is in flight, or was when the calling node failed.
@@ -44,6 +45,7 @@ public record BranchLeg(
             this.number = number;
         }
 
+        @Override
         public int number() {
             return number;
         }

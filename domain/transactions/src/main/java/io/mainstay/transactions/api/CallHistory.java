@@ -1,11 +1,14 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.codec.Encoded;
+
 import java.util.List;
 
 /// The details of a transaction's calls, as far as a replica still has them.
 ///
 /// @param branches the branches with their payloads; empty if those are no longer retained
 /// @param attempts the calls that did not succeed, oldest first
+@Encoded
 public record CallHistory(List<TransactionBranch> branches, List<Attempt> attempts) {
 
     /// A call that failed or had no result.

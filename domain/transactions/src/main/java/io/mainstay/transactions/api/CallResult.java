@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
+
 /// The result of a call to a branch (one service's part of a global transaction).
 ///
 /// @param problem an error message of at most [TransactionLimits#MAX_PROBLEM_LENGTH] characters;
@@ -9,7 +11,7 @@ public record CallResult(Kind kind, String problem) {
     public static final CallResult SUCCESS = new CallResult(Kind.SUCCESS, "");
 
     /// The numbers are persisted and must never be reused.
-    public enum Kind {
+    public enum Kind implements NumberedEnum {
         SUCCESS(1),
         /// The branch cannot perform the operation, and has not performed it.
         FAILURE(2),
@@ -25,6 +27,7 @@ public record CallResult(Kind kind, String problem) {
             this.number = number;
         }
 
+        @Override
         public int number() {
             return number;
         }

@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.codec.Encoded;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -7,11 +9,13 @@ import java.util.function.Consumer;
 /// Seata's do. Thread-safe and non-blocking; callbacks run on any thread.
 public interface ClientRelay {
     /// A database or an action that connections have registered.
+    @Encoded
     record Resource(String namespace, String name) {}
 
     /// A connection of an application.
     ///
     /// @param address `host:port` of the application's end
+    @Encoded
     record Client(String application, String address) {}
 
     /// A connection to another node.
@@ -26,6 +30,7 @@ public interface ClientRelay {
 
     /// @param status the protocol's status of the branch; 0 if there was no usable response
     /// @param problem the error message; empty if there is none
+    @Encoded
     record Response(int status, String problem) {}
 
     /// The connections of one node.

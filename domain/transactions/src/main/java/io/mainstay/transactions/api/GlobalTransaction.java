@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.memory.HeapSize;
 
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 /// @param changedMs the time of the last change, which is the end time once it has ended
 /// @param dueMs the time of the next timeout, retry or delayed call; [Long#MAX_VALUE] if there is
 ///     none
+@Encoded
 public record GlobalTransaction(
         String gid,
         long number,
@@ -33,6 +36,9 @@ public record GlobalTransaction(
         long createdMs,
         long changedMs,
         long dueMs) {
+
+    public static final FieldCodec<GlobalTransaction> CODEC =
+            FieldCodec.of(GlobalTransaction.class);
 
     /// The start of the [#reason] of a transaction that was aborted by its timeout.
     public static final String TIMEOUT_REASON = "it was not decided within ";

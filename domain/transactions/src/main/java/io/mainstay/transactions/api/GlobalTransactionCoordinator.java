@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -191,7 +193,7 @@ public interface GlobalTransactionCoordinator {
     record OperatorRequest(OperatorAction action, String branch, String user, String reason) {}
 
     /// The numbers are persisted and must never be reused.
-    enum OperatorAction {
+    enum OperatorAction implements NumberedEnum {
         /// Immediately retries the calls that are waiting for a retry.
         RETRY(1),
         /// Rolls back an undecided transaction or a running saga.
@@ -207,6 +209,7 @@ public interface GlobalTransactionCoordinator {
             this.number = number;
         }
 
+        @Override
         public int number() {
             return number;
         }

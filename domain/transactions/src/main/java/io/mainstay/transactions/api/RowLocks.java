@@ -1,5 +1,8 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.Tag;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -36,15 +39,19 @@ public interface RowLocks {
     void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done);
 
     /// The outcome of a lock request.
+    @Encoded
     sealed interface LockOutcome {
 
         /// @param newlyLocked the rows that the transaction had not locked before
+        @Tag(1)
         record Granted(List<String> newlyLocked) implements LockOutcome {}
 
         /// Another transaction has locked one of the rows.
+        @Tag(2)
         record Locked(String row, String gid) implements LockOutcome {}
 
         /// The outcome is unknown, or the request cannot be served now. A retry is safe.
+        @Tag(3)
         record Unavailable(String message) implements LockOutcome {}
     }
 }

@@ -1,5 +1,8 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+
 /// A scheduled call to a service, made once per due time in the whole cluster. Immutable.
 ///
 /// @param schedule a cron expression with five fields, or a single timestamp such as
@@ -11,6 +14,7 @@ package io.mainstay.transactions.api;
 /// @param nextMs the next due time, in Unix time; [#NEVER] if there is none
 /// @param lastMs the last due time; 0 if it has never run
 /// @param lastGid the transaction that made the last call, or is still attempting it
+@Encoded
 public record ScheduledJob(
         String name,
         String schedule,
@@ -21,6 +25,8 @@ public record ScheduledJob(
         long nextMs,
         long lastMs,
         String lastGid) {
+
+    public static final FieldCodec<ScheduledJob> CODEC = FieldCodec.of(ScheduledJob.class);
 
     public static final long NEVER = Long.MAX_VALUE;
 

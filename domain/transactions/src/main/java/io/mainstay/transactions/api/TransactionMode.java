@@ -1,8 +1,12 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Since;
+import io.mainstay.kernel.group.FormatLevel;
+
 /// The protocol that a global transaction follows. The numbers are persisted and must never be
 /// reused.
-public enum TransactionMode {
+public enum TransactionMode implements NumberedEnum {
     /// A series of actions, each with a compensation that is called if a later action fails.
     SAGA(1),
     /// Try-confirm-cancel: each branch reserves its resources, then all are confirmed or all are
@@ -16,10 +20,12 @@ public enum TransactionMode {
     MESSAGE(4),
     /// Steps that the application executes itself. The log records each step's result, and the
     /// application is called to resume if it stops reporting.
+    @Since(FormatLevel.TOOLS)
     WORKFLOW(5),
     /// A saga that a client's state machine executes, as in Seata. The first branch is the state
     /// machine engine: a commit resumes the saga and a rollback compensates it. The direction can
     /// change until the engine has finished; any other branch is called only after that.
+    @Since(FormatLevel.V0_3)
     STATE_MACHINE(6);
 
     private final int number;
@@ -28,6 +34,7 @@ public enum TransactionMode {
         this.number = number;
     }
 
+    @Override
     public int number() {
         return number;
     }

@@ -1,27 +1,38 @@
 package io.mainstay.transactions.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Tag;
 
 /// The outcome of a change to a global transaction.
+@Encoded
 public sealed interface TransactionOutcome {
+
+    FieldCodec<TransactionOutcome> CODEC = FieldCodec.of(TransactionOutcome.class);
 
     /// The change is durable, applied, and visible to every later read. Also returned for a
     /// duplicate of an earlier change.
+    @Tag(1)
     record Done(GlobalTransaction transaction) implements TransactionOutcome {}
 
     /// The transaction does not exist, or has ended and been purged.
+    @Tag(2)
     record NotFound() implements TransactionOutcome {}
 
     /// The transaction's state does not allow the change. It was not applied, and a retry will not
     /// help.
+    @Tag(3)
     record Conflict(GlobalTransaction transaction, String message) implements TransactionOutcome {}
 
     /// The change was definitely not applied.
     ///
     /// @param message says what was rejected and what is allowed
+    @Tag(4)
     record Rejected(Reason reason, String message) implements TransactionOutcome {}
 
     /// The change may or may not have been applied. Every change is idempotent, so a retry is safe.
+    @Tag(5)
     record Unknown(String message) implements TransactionOutcome {}
 
     /// The numbers are sent to other nodes.

@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
+
 /// The lifecycle status of a global transaction. The numbers are persisted and must never be
 /// reused.
 ///
@@ -10,7 +12,7 @@ package io.mainstay.transactions.api;
 /// ```
 /// An aborted message goes directly from `PREPARED` to `FAILED`, because no branch was called yet.
 /// A workflow goes directly from `PREPARED` to the final status that its application reports.
-public enum TransactionStatus {
+public enum TransactionStatus implements NumberedEnum {
     /// Its owner has not decided to commit or abort yet.
     PREPARED(1),
     /// Decided to commit: the branches are being completed.
@@ -26,6 +28,7 @@ public enum TransactionStatus {
         this.number = number;
     }
 
+    @Override
     public int number() {
         return number;
     }

@@ -1,8 +1,8 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
@@ -24,7 +24,7 @@ final class DiscrepancyStore {
                             MachineId.FINDINGS,
                             group -> group.id() == GROUP,
                             _ -> new DiscrepancyMachine())
-                    .replies(RpcMethod.Codec.FLAG)
+                    .replies(FieldCodec.FLAG)
                     .query(TransactionQueries.DISCREPANCIES)
                     .build();
 
@@ -54,8 +54,7 @@ final class DiscrepancyStore {
         } else {
             table.write(
                     GROUP,
-                    new EncodedCommand(
-                            DiscrepancyCommand.LEVEL, command.encode(), stored.isEmpty()),
+                    EncodedCommand.of(DiscrepancyCommand.CODEC, command, stored.isEmpty()),
                     _ -> done.run());
         }
     }

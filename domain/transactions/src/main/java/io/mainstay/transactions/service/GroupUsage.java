@@ -1,8 +1,8 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
+import io.mainstay.common.codec.Appended;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 
@@ -15,6 +15,7 @@ import java.util.Collection;
 /// @param oldestCreatedMs of the open transactions; [Long#MAX_VALUE] if there is none
 /// @param openBytes the approximate heap size of the open transactions
 /// @param retainedBytes the heap of the ended transactions; 0 from 0.3.0, which ignores this field
+@Encoded
 record GroupUsage(
         long source,
         long open,
@@ -27,7 +28,10 @@ record GroupUsage(
         long failed,
         long discrepancies,
         LockUsage locks,
-        long retainedBytes) {
+        @Appended long retainedBytes) {
+
+    static final FieldCodec<GroupUsage> CODEC = FieldCodec.of(GroupUsage.class);
+
     /// @param chars the total length of the rows' names
     record LockUsage(long rows, long chars) {
         static final LockUsage NONE = new LockUsage(0, 0);
@@ -41,9 +45,6 @@ record GroupUsage(
             return new LockUsage(rows + other.rows, chars + other.chars);
         }
     }
-
-    static final Codec<GroupUsage> CODEC =
-            Codec.ofFields((out, usage) -> usage.write(out), GroupUsage::read);
 
     static GroupUsage sample(TransactionGroup group, long discrepancies, LockUsage locks) {
         Collection<GlobalTransaction> open = group.view().open();
@@ -70,30 +71,5 @@ record GroupUsage(
                 discrepancies,
                 locks,
                 group.retainedBytes());
-    }
-
-    private void write(FieldWriter out) {
-        out.number(source).number(open).number(stalled).number(parked).number(oldestCreatedMs);
-        out.number(openBytes).number(retained).number(succeeded).number(failed);
-        out.number(discrepancies).number(locks.rows).number(locks.chars);
-        if (retainedBytes != 0) {
-            out.number(retainedBytes);
-        }
-    }
-
-    private static GroupUsage read(FieldReader in) {
-        return new GroupUsage(
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.number(),
-                new LockUsage(in.number(), in.number()),
-                in.hasMore() ? in.number() : 0);
     }
 }

@@ -53,7 +53,7 @@ final class JobService {
                             MachineId.JOBS,
                             group -> group.id() == GROUP,
                             _ -> new ScheduledJobMachine())
-                    .replies(ReplyCodecs.JOB)
+                    .replies(JobOutcome.CODEC)
                     .query(TransactionQueries.JOBS)
                     .query(TransactionQueries.JOB_COUNT)
                     .build();
@@ -193,10 +193,7 @@ final class JobService {
             ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
         service.write(
                 GROUP,
-                new EncodedCommand(
-                        ScheduledJobCommand.levelOf(command),
-                        ScheduledJobCommand.encode(command),
-                        freesSpace),
+                EncodedCommand.of(ScheduledJobCommand.CODEC, command, freesSpace),
                 result ->
                         done.accept(
                                 result.orElse(

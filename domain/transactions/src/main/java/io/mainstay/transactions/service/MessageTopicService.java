@@ -45,7 +45,7 @@ final class MessageTopicService {
                             MachineId.MESSAGE_TOPICS,
                             group -> group.id() == GROUP,
                             _ -> new MessageTopicMachine())
-                    .replies(ReplyCodecs.TOPIC)
+                    .replies(MessageTopicOutcome.CODEC)
                     .query(TransactionQueries.TOPICS)
                     .query(TransactionQueries.ALL_TOPICS)
                     .build();
@@ -60,10 +60,10 @@ final class MessageTopicService {
     }
 
     private void submit(
-            ByteBuffer command, boolean freesSpace, Consumer<MessageTopicOutcome> done) {
+            MessageTopicCommand command, boolean freesSpace, Consumer<MessageTopicOutcome> done) {
         table.write(
                 GROUP,
-                new EncodedCommand(MessageTopicCommand.LEVEL, command, freesSpace),
+                EncodedCommand.of(MessageTopicCommand.CODEC, command, freesSpace),
                 result ->
                         done.accept(
                                 result.orElse(
@@ -79,9 +79,7 @@ final class MessageTopicService {
             done.accept(new Rejected(false, problem.get()));
         } else {
             submit(
-                    MessageTopicCommand.encode(
-                            new MessageTopicCommand.Subscribe(
-                                    topic, new Subscriber(address, remark))),
+                    new MessageTopicCommand.Subscribe(topic, new Subscriber(address, remark)),
                     false,
                     done);
         }
@@ -106,14 +104,11 @@ final class MessageTopicService {
     }
 
     void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
-        submit(
-                MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)),
-                true,
-                done);
+        submit(new MessageTopicCommand.Unsubscribe(topic, address), true, done);
     }
 
     void delete(String topic, Consumer<MessageTopicOutcome> done) {
-        submit(MessageTopicCommand.encode(new MessageTopicCommand.Delete(topic)), true, done);
+        submit(new MessageTopicCommand.Delete(topic), true, done);
     }
 
     private static MessageTopic toClient(MessageTopic stored) {

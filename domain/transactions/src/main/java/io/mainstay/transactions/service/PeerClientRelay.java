@@ -1,10 +1,9 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.transactions.api.ClientRelay;
 
 import java.util.ArrayList;
@@ -16,25 +15,23 @@ import java.util.function.Consumer;
 /// Implements [ClientRelay] with RPCs between the nodes. Thread-safe.
 record PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized, Semaphore permits)
         implements ClientRelay {
+    @Encoded
     record Relayed(Client client, Request request) {}
 
     static final RpcMethod<Resource, List<Client>> FIND =
             new RpcMethod<>(
                     RpcMethod.Numbers.TRANSACTION_CLIENTS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.ofFields(PeerClientRelay::writeResource, PeerClientRelay::readResource),
-                    ReplyCodecs.listOf(PeerClientRelay::writeClient, PeerClientRelay::readClient));
+                    FieldCodec.of(Resource.class),
+                    FieldCodec.of(Client.class).list());
 
     /// The timeout of each request is added to the method's.
     static final RpcMethod<Relayed, Response> SEND =
             new RpcMethod<>(
                     RpcMethod.Numbers.TRANSACTION_RELAY,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.ofFields(PeerClientRelay::writeRelayed, PeerClientRelay::readRelayed),
-                    Codec.ofFields(
-                            (out, response) ->
-                                    out.number(response.status()).text(response.problem()),
-                            in -> new Response((int) in.number(), in.text())));
+                    FieldCodec.of(Relayed.class),
+                    FieldCodec.of(Response.class));
 
     /// Slow applications must leave room for the other RPCs between two nodes.
     private static final int MAX_PENDING = 512;
@@ -100,38 +97,5 @@ record PeerClientRelay(PeerRpc rpc, BooleanSupplier isFinalized, Semaphore permi
                 0,
                 "no response from %s, to which the application is connected"
                         .formatted(rpc.transport().displayName(node)));
-    }
-
-    private static void writeResource(FieldWriter out, Resource resource) {
-        out.text(resource.namespace()).text(resource.name());
-    }
-
-    private static Resource readResource(FieldReader in) {
-        return new Resource(in.text(), in.text());
-    }
-
-    private static void writeClient(FieldWriter out, Client client) {
-        out.text(client.application()).text(client.address());
-    }
-
-    private static Client readClient(FieldReader in) {
-        return new Client(in.text(), in.text());
-    }
-
-    private static void writeRelayed(FieldWriter out, Relayed relayed) {
-        Request request = relayed.request;
-        writeClient(out, relayed.client);
-        writeResource(out, request.resource());
-        out.text(request.key())
-                .number(request.attempt())
-                .number(request.timeoutMs())
-                .bytes(request.body());
-    }
-
-    private static Relayed readRelayed(FieldReader in) {
-        return new Relayed(
-                readClient(in),
-                new Request(
-                        readResource(in), in.text(), (int) in.number(), in.number(), in.bytes()));
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
@@ -9,6 +10,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
@@ -43,7 +45,7 @@ final class RowLockService {
     private final ReplicatedService<RowLockMachine, LockOutcome> service =
             ReplicatedService.builder(
                             MachineId.ROW_LOCKS, GroupInfo::isData, _ -> new RowLockMachine())
-                    .replies(ReplyCodecs.LOCK)
+                    .replies(FieldCodec.of(RowLocks.LockOutcome.class))
                     .query(TransactionQueries.IS_LOCKABLE)
                     .build();
 
@@ -79,10 +81,7 @@ final class RowLockService {
     private void submit(RowLockCommand command, Consumer<LockOutcome> done) {
         service.write(
                 groupOf(command.database()),
-                new EncodedCommand(
-                        RowLockCommand.LEVEL,
-                        RowLockCommand.encode(command),
-                        command instanceof Release),
+                EncodedCommand.of(RowLockCommand.CODEC, command, command instanceof Release),
                 result -> done.accept(result.orElse(Unavailable::new, Unavailable::new)));
     }
 

@@ -13,7 +13,6 @@ import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
@@ -67,7 +66,7 @@ final class TransactionGroup {
                             return new TransactionMachine(view, _ -> {});
                         })
                 .freeingMayOvertake()
-                .replies(ReplyCodecs.TRANSACTION)
+                .replies(TransactionOutcome.CODEC)
                 .query(TransactionQueries.FIND)
                 .query(TransactionQueries.HISTORY)
                 .query(TransactionQueries.NEEDING_LOCKS)
@@ -155,10 +154,7 @@ final class TransactionGroup {
     /// Submits a command that helps to finish a transaction, even when the disk is full.
     void submitEnding(GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
         replica.write(
-                new EncodedCommand(
-                        TransactionCommandCodec.level(command),
-                        TransactionCommandCodec.encode(command),
-                        true),
+                EncodedCommand.of(GlobalTransactionCommand.CODEC, command, true),
                 result -> done.accept(outcomeOf(result)));
     }
 

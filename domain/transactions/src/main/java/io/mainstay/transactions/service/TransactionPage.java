@@ -1,16 +1,11 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.common.FieldWriter;
-import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.QualifiedName;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionFilter;
-import io.mainstay.transactions.api.TransactionKind;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.command.TransactionReader;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import java.util.Comparator;
@@ -19,9 +14,8 @@ import java.util.PriorityQueue;
 
 /// The request for one page of a namespace's transactions. Each raft group selects its own page,
 /// and the requesting node merges them. Gids are those that clients know.
+@Encoded
 record TransactionPage(String namespace, TransactionFilter filter, Position before, int limit) {
-    static final Codec<TransactionPage> CODEC =
-            ReplyCodecs.of((out, page) -> page.write(out), TransactionPage::read);
 
     private static final Comparator<GlobalTransaction> NEWEST_FIRST =
             Comparator.comparingLong(GlobalTransaction::createdMs)
@@ -61,37 +55,5 @@ record TransactionPage(String namespace, TransactionFilter filter, Position befo
 
     List<GlobalTransaction> merge(List<List<GlobalTransaction>> selected) {
         return selected.stream().flatMap(List::stream).sorted(NEWEST_FIRST).limit(limit).toList();
-    }
-
-    private void write(FieldWriter out) {
-        out.text(namespace);
-        ReplyCodecs.writeList(out, filter.statuses(), each -> out.number(each.number()));
-        ReplyCodecs.writeList(out, filter.modes(), each -> out.number(each.number()));
-        ReplyCodecs.writeList(out, filter.kinds(), each -> out.number(each.number()));
-        out.number(filter.state().number()).text(filter.search());
-        out.number(filter.fromMs()).number(filter.toMs()).number(filter.dueAfterMs());
-        out.number(before.createdMs()).text(before.gid()).number(limit);
-    }
-
-    private static TransactionPage read(TransactionReader in) {
-        return new TransactionPage(
-                in.text(),
-                new TransactionFilter(
-                        ReplyCodecs.readList(
-                                in,
-                                () ->
-                                        in.enumValue(
-                                                TransactionStatus.class,
-                                                TransactionStatus::number)),
-                        ReplyCodecs.readList(in, in::mode),
-                        ReplyCodecs.readList(
-                                in, () -> NumberedEnum.of(TransactionKind.class, in.number())),
-                        NumberedEnum.of(TransactionFilter.State.class, in.number()),
-                        in.text(),
-                        in.number(),
-                        in.number(),
-                        in.number()),
-                new Position(in.number(), in.text()),
-                (int) in.number());
     }
 }

@@ -3,23 +3,20 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.MessageTopic;
-import io.mainstay.transactions.api.MessageTopic.Subscriber;
 import io.mainstay.transactions.api.ScheduledJob;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.command.TransactionReader;
-import io.mainstay.transactions.command.TransactionWriter;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
-import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 import io.mainstay.transactions.state.TransactionMachine;
@@ -33,13 +30,7 @@ import java.util.function.Function;
 
 /// The linearizable reads of this domain, which work whether or not the raft group is hosted here.
 final class TransactionQueries {
-
-    private static final Codec<String> TEXT = Codec.ofFields(FieldWriter::text, FieldReader::text);
-    private static final Codec<List<String>> TEXTS =
-            Codec.ofFields(ReplyCodecs::writeTexts, ReplyCodecs::readTexts);
-
-    private static final Codec<Long> NUMBER =
-            Codec.ofFields(FieldWriter::number, FieldReader::number);
+    private static final Codec<List<String>> TEXTS = FieldCodec.TEXT.list();
 
     /// That many gids fit into a request to another node.
     static final int MAX_GIDS = 2_000;
@@ -49,8 +40,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     1,
-                    TEXT,
-                    ReplyCodecs.TRANSACTION,
+                    FieldCodec.TEXT,
+                    TransactionOutcome.CODEC,
                     TransactionQueries::find);
 
     /// Selects the gids whose transactions are in this raft group and may still roll back.
@@ -69,9 +60,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     3,
-                    TransactionPage.CODEC,
-                    ReplyCodecs.listOf(
-                            TransactionWriter::transaction, TransactionReader::transaction),
+                    FieldCodec.of(TransactionPage.class),
+                    GlobalTransaction.CODEC.list(),
                     (machine, page) -> page.select(machine.view()));
 
     /// Selects the gids whose transactions are in this raft group.
@@ -89,8 +79,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     5,
-                    TEXT,
-                    NUMBER,
+                    FieldCodec.TEXT,
+                    FieldCodec.LONG,
                     (machine, namespace) -> (long) machine.view().openCount(namespace));
 
     /// Counts the open and retained transactions of all namespaces.
@@ -98,8 +88,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     6,
-                    Codec.FLAG,
-                    NUMBER,
+                    FieldCodec.FLAG,
+                    FieldCodec.LONG,
                     (machine, _) -> (long) machine.view().size());
 
     /// Returns the age that the oldest open transaction has at the given time, or 0.
@@ -107,8 +97,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     7,
-                    NUMBER,
-                    NUMBER,
+                    FieldCodec.LONG,
+                    FieldCodec.LONG,
                     (machine, nowMs) ->
                             machine.view().open().stream()
                                     .map(each -> nowMs - each.createdMs())
@@ -119,9 +109,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.TRANSACTIONS,
                     20,
-                    TEXT,
-                    ReplyCodecs.listOf(
-                            TransactionQueries::writeHistory, TransactionQueries::readHistory),
+                    FieldCodec.TEXT,
+                    FieldCodec.of(CallHistory.class).list(),
                     (machine, gid) -> machine.historyOf(gid).stream().toList());
 
     /// Returns the jobs of a namespace.
@@ -129,8 +118,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.JOBS,
                     1,
-                    TEXT,
-                    ReplyCodecs.listOf(ScheduledJobCommand::write, ScheduledJobCommand::read),
+                    FieldCodec.TEXT,
+                    ScheduledJob.CODEC.list(),
                     (machine, namespace) ->
                             inNamespace(namespace, machine.all(), ScheduledJob::name));
 
@@ -139,8 +128,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.JOBS,
                     2,
-                    Codec.FLAG,
-                    NUMBER,
+                    FieldCodec.FLAG,
+                    FieldCodec.LONG,
                     (machine, _) -> (long) machine.all().size());
 
     /// Returns the stored discrepancies of a namespace's services.
@@ -148,19 +137,12 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.FINDINGS,
                     1,
-                    TEXT,
-                    ReplyCodecs.listOf(
-                            (out, each) ->
-                                    out.text(each.service())
-                                            .text(each.gid())
-                                            .text(each.branch())
-                                            .text(each.description()),
-                            in ->
-                                    new TransactionDiscrepancy(
-                                            in.text(), in.text(), in.text(), in.text())),
+                    FieldCodec.TEXT,
+                    FieldCodec.of(TransactionDiscrepancy.class).list(),
                     TransactionQueries::discrepancies);
 
     /// The rows that a transaction wants to lock.
+    @Encoded
     record LockCheck(String database, String gid, List<String> rows) {}
 
     /// Checks that no other transaction has locked any of the rows.
@@ -168,12 +150,8 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.ROW_LOCKS,
                     1,
-                    Codec.ofFields(
-                            (out, check) ->
-                                    ReplyCodecs.writeTexts(
-                                            out.text(check.database).text(check.gid), check.rows),
-                            in -> new LockCheck(in.text(), in.text(), ReplyCodecs.readTexts(in))),
-                    Codec.FLAG,
+                    FieldCodec.of(LockCheck.class),
+                    FieldCodec.FLAG,
                     TransactionQueries::isLockable);
 
     /// Returns the message topics with the given names.
@@ -182,7 +160,8 @@ final class TransactionQueries {
                     MachineId.MESSAGE_TOPICS,
                     1,
                     TEXTS,
-                    Codec.ofFields(TransactionQueries::writeTopics, TransactionQueries::readTopics),
+                    FieldCodec.ofFields(
+                            TransactionQueries::writeTopics, TransactionQueries::readTopics),
                     (machine, names) ->
                             machine.all().stream()
                                     .filter(topic -> names.contains(topic.name()))
@@ -193,7 +172,7 @@ final class TransactionQueries {
             new Query<>(
                     MachineId.MESSAGE_TOPICS,
                     2,
-                    TEXT,
+                    FieldCodec.TEXT,
                     TOPICS.responseCodec(),
                     (machine, namespace) ->
                             inNamespace(namespace, machine.all(), MessageTopic::name));
@@ -243,45 +222,14 @@ final class TransactionQueries {
     }
 
     private static void writeTopics(FieldWriter out, List<MessageTopic> topics) {
-        for (MessageTopic topic : topics) {
-            out.text(topic.name()).number(topic.version()).number(topic.subscribers().size());
-            topic.subscribers().forEach(each -> out.text(each.address()).text(each.remark()));
-        }
+        topics.forEach(topic -> MessageTopic.CODEC.write(out, topic));
     }
 
     private static List<MessageTopic> readTopics(FieldReader in) {
         List<MessageTopic> topics = new ArrayList<>();
         while (in.hasMore()) {
-            String name = in.text();
-            long version = in.number();
-            List<Subscriber> subscribers = new ArrayList<>();
-            for (int left = in.count(2); left > 0; left--) {
-                subscribers.add(new Subscriber(in.text(), in.text()));
-            }
-            topics.add(new MessageTopic(name, version, subscribers));
+            topics.add(MessageTopic.CODEC.read(in));
         }
         return topics;
-    }
-
-    private static void writeHistory(TransactionWriter out, CallHistory history) {
-        out.branches(history.branches()).number(history.attempts().size());
-        for (CallHistory.Attempt each : history.attempts()) {
-            out.text(each.branch())
-                    .text(each.operation())
-                    .number(each.number())
-                    .number(each.atMs())
-                    .text(each.problem());
-        }
-    }
-
-    private static CallHistory readHistory(TransactionReader in) {
-        List<TransactionBranch> branches = in.branches();
-        List<CallHistory.Attempt> attempts = new ArrayList<>();
-        for (int left = in.count(5); left > 0; left--) {
-            attempts.add(
-                    new CallHistory.Attempt(
-                            in.text(), in.text(), (int) in.number(), in.number(), in.text()));
-        }
-        return new CallHistory(branches, attempts);
     }
 }

@@ -46,7 +46,6 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -519,7 +518,7 @@ final class TransactionService {
             return;
         }
 
-        int level = TransactionCommandCodec.level(command);
+        int level = GlobalTransactionCommand.CODEC.levelOf(command);
         if (level >= FormatLevel.V0_3 && !isFinalized()) {
             // The raft group would reject it too, but with all other commands of its proposal.
             done.accept(
@@ -528,7 +527,7 @@ final class TransactionService {
                             "This operation requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
             return;
         }
-        ByteBuffer bytes = TransactionCommandCodec.encode(command);
+        ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
         if (bytes.remaining() > TransactionLimits.MAX_BYTES) {
             done.accept(
                     new Rejected(

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ReplicatedService;
@@ -26,7 +27,7 @@ final class TransactionStatsCache {
             new RpcMethod<>(
                     RpcMethod.Numbers.TRANSACTION_USAGE,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    RpcMethod.Codec.FLAG,
+                    FieldCodec.FLAG,
                     GroupUsage.CODEC);
 
     private record Sample(

@@ -1,8 +1,9 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Clock;
@@ -31,16 +32,15 @@ final class TransactionWaiters {
     /// so that slow transactions do not delay the waiters of others.
     private static final int MAX_POLLS = 256;
 
+    @Encoded
     record Poll(String gid, long waitMs) {}
 
     static final RpcMethod<Poll, TransactionOutcome> AWAIT =
             new RpcMethod<>(
                     RpcMethod.Numbers.TRANSACTION_AWAIT,
                     POLL_MS + RpcMethod.DEFAULT_TIMEOUT_MS,
-                    Codec.ofFields(
-                            (out, poll) -> out.text(poll.gid).number(poll.waitMs),
-                            in -> new Poll(in.text(), in.number())),
-                    ReplyCodecs.TRANSACTION);
+                    FieldCodec.of(Poll.class),
+                    TransactionOutcome.CODEC);
 
     private static final class Waiter {
         final long deadlineNanos;

@@ -5,6 +5,7 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.transactions.api.BranchCall;
@@ -39,7 +40,6 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,7 @@ public final class TransactionMachine
 
     @Override
     public GlobalTransactionCommand decode(int version, ByteBuffer command) {
-        return TransactionCommandCodec.decode(version, command);
+        return EncodedCommand.decode(GlobalTransactionCommand.CODEC, version, command);
     }
 
     @Override

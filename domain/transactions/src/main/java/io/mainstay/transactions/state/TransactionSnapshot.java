@@ -1,11 +1,11 @@
 package io.mainstay.transactions.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.command.TransactionReader;
-import io.mainstay.transactions.command.TransactionWriter;
 
 import java.util.Collection;
 
@@ -24,10 +24,10 @@ final class TransactionSnapshot {
     private TransactionSnapshot() {}
 
     static void write(long lastNumber, Collection<GlobalTransaction> all, SnapshotSink sink) {
-        TransactionWriter out = new TransactionWriter(CHUNK_BYTES);
+        FieldWriter out = new FieldWriter(CHUNK_BYTES);
         out.number(lastNumber);
         for (GlobalTransaction each : all) {
-            out.transaction(each);
+            GlobalTransaction.CODEC.write(out, each);
             if (out.bytesWritten() >= CHUNK_BYTES) {
                 sink.write(out.take());
             }
@@ -41,10 +41,10 @@ final class TransactionSnapshot {
                 version == WITHOUT_STATE_MACHINES || version == VERSION,
                 "Unsupported transaction snapshot version %d",
                 version);
-        TransactionReader in = new TransactionReader(section);
+        FieldReader in = new FieldReader(section);
         long lastNumber = in.number();
         while (in.hasMore()) {
-            all.add(in.transaction());
+            all.add(GlobalTransaction.CODEC.read(in));
         }
         return lastNumber;
     }

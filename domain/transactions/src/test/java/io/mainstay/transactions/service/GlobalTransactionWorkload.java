@@ -33,7 +33,6 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import java.util.ArrayList;
@@ -163,8 +162,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
         GlobalTransactionCommand change = change(gid, random);
         return new Command(
                 MachineId.TRANSACTIONS,
-                TransactionCommandCodec.level(change),
-                TransactionCommandCodec.encode(change));
+                GlobalTransactionCommand.CODEC.levelOf(change),
+                GlobalTransactionCommand.CODEC.encode(change));
     }
 
     private static GlobalTransactionCommand change(String gid, RandomGenerator random) {

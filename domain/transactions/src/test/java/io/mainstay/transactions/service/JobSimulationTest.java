@@ -64,7 +64,9 @@ class JobSimulationTest {
                                                 ""));
                     };
             return new Command(
-                    MachineId.JOBS, ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command));
+                    MachineId.JOBS,
+                    ScheduledJobCommand.LEVEL,
+                    ScheduledJobCommand.CODEC.encode(command));
         }
     }
 }

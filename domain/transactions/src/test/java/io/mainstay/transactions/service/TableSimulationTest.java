@@ -53,7 +53,8 @@ class TableSimulationTest {
                         new Command(
                                 MachineId.FINDINGS,
                                 DiscrepancyCommand.LEVEL,
-                                new DiscrepancyCommand(
+                                DiscrepancyCommand.CODEC.encode(
+                                        new DiscrepancyCommand(
                                                 name,
                                                 Collections.nCopies(
                                                         random.nextInt(3),
@@ -61,8 +62,7 @@ class TableSimulationTest {
                                                                 name,
                                                                 "gid" + number,
                                                                 "01",
-                                                                "lost")))
-                                        .encode());
+                                                                "lost")))));
                 default ->
                         topic(
                                 new MessageTopicCommand.Subscribe(
@@ -74,7 +74,7 @@ class TableSimulationTest {
             return new Command(
                     MachineId.MESSAGE_TOPICS,
                     MessageTopicCommand.LEVEL,
-                    MessageTopicCommand.encode(command));
+                    MessageTopicCommand.CODEC.encode(command));
         }
     }
 }

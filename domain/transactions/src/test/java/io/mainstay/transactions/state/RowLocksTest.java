@@ -24,7 +24,8 @@ class RowLocksTest {
     private final RowLockMachine machine = new RowLockMachine();
 
     private LockOutcome apply(RowLockCommand command) {
-        RowLockCommand read = machine.decode(RowLockCommand.LEVEL, RowLockCommand.encode(command));
+        RowLockCommand read =
+                machine.decode(RowLockCommand.LEVEL, RowLockCommand.CODEC.encode(command));
         LockOutcome outcome = machine.apply(1, 1, read).reply();
         machine.publish(1);
         return outcome;

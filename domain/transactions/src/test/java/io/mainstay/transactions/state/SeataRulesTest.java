@@ -29,7 +29,6 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.junit.jupiter.api.Test;
@@ -56,12 +55,12 @@ class SeataRulesTest {
     private long offset;
 
     private TransactionOutcome apply(GlobalTransactionCommand command) {
-        int level = TransactionCommandCodec.level(command);
+        int level = GlobalTransactionCommand.CODEC.levelOf(command);
         Applied<TransactionOutcome> applied =
                 machine.apply(
                         ++offset,
                         nowMs,
-                        machine.decode(level, TransactionCommandCodec.encode(command)));
+                        machine.decode(level, GlobalTransactionCommand.CODEC.encode(command)));
         machine.publish(offset);
         applied.effects().forEach(Runnable::run);
         return applied.reply();

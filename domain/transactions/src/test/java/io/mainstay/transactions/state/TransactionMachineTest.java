@@ -33,7 +33,6 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
-import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.junit.jupiter.api.Test;
@@ -60,12 +59,12 @@ class TransactionMachineTest {
     private long offset;
 
     private TransactionOutcome apply(GlobalTransactionCommand command) {
-        ByteBuffer bytes = TransactionCommandCodec.encode(command);
+        ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
         Applied<TransactionOutcome> applied =
                 machine.apply(
                         ++offset,
                         nowMs,
-                        machine.decode(TransactionCommandCodec.level(command), bytes));
+                        machine.decode(GlobalTransactionCommand.CODEC.levelOf(command), bytes));
         machine.publish(offset);
         applied.effects().forEach(Runnable::run);
         return applied.reply();

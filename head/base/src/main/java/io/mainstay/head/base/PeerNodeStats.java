@@ -1,5 +1,7 @@
 package io.mainstay.head.base;
 
+import io.mainstay.common.codec.Encoded;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 public interface PeerNodeStats {
 
     /// @param connections the open AMQP connections; `maxConnections` is their limit
+    @Encoded
     record Usage(
             long pid,
             long uptimeMs,

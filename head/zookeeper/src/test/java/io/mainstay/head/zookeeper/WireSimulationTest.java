@@ -3,7 +3,6 @@ package io.mainstay.head.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.command.CoordinationCommand;
-import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
@@ -108,8 +107,8 @@ class WireSimulationTest {
         public Command command(int group, long number, RandomGenerator random) {
             return new Command(
                     MachineId.COORDINATION,
-                    CoordinationCommandCodec.LEVEL,
-                    CoordinationCommandCodec.encode(
+                    CoordinationCommand.LEVEL,
+                    CoordinationCommand.CODEC.encode(
                             new CoordinationCommand.AddToCounter(
                                     "counter", random.nextInt(5) - 2)));
         }

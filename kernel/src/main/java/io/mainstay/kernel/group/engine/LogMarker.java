@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.kernel.group.RaftGroup;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -15,6 +16,7 @@ public final class LogMarker {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The end of a log in one term.
+    @Encoded
     public record Mark(int term, long endOffset) {}
 
     private LogMarker() {}

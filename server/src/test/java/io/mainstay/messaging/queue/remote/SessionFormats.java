@@ -1,5 +1,7 @@
 package io.mainstay.messaging.queue.remote;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.peer.CallKind;
@@ -21,8 +23,8 @@ public final class SessionFormats {
                     GoldenFormat.of(
                                     "peer/queue-request",
                                     SessionRequest.class,
-                                    SessionRequestCodec::encode,
-                                    SessionRequestCodec::decode)
+                                    SessionRequest.CODEC::encode,
+                                    SessionRequest.CODEC::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
                             .exempting("ConsumerSpec.window"),
@@ -30,9 +32,7 @@ public final class SessionFormats {
                                     "peer/queue-response",
                                     SessionResponse.class,
                                     SessionFormats::encode,
-                                    bytes ->
-                                            SessionResponseCodec.decode(
-                                                    new SessionFieldReader(bytes)))
+                                    bytes -> SessionResponse.CODEC.read(new FieldReader(bytes)))
                             .withExamples(
                                     List.of(
                                             new SessionResponse.Proposed(
@@ -109,8 +109,8 @@ public final class SessionFormats {
     }
 
     private static ByteBuffer encode(SessionResponse response) {
-        SessionFieldWriter out = new SessionFieldWriter(64);
-        SessionResponseCodec.encode(out, response);
+        FieldWriter out = new FieldWriter(64);
+        SessionResponse.CODEC.write(out, response);
         return out.finish();
     }
 

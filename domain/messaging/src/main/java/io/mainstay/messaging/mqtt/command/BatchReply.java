@@ -1,12 +1,19 @@
 package io.mainstay.messaging.mqtt.command;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+
 import java.util.List;
 
 /// The reply to a [MqttCommand.Batch].
 ///
 /// @param isFenced whether the lease has ended, and with it all its connections
 /// @param evicted the node's connections whose sessions were taken over since its previous batch
+@Encoded
 public record BatchReply(boolean isFenced, List<ChangeResult> results, List<Long> evicted) {
+
+    public static final FieldCodec<BatchReply> CODEC = FieldCodec.of(BatchReply.class);
+
     public static final BatchReply EMPTY = new BatchReply(false, List.of(), List.of());
     public static final BatchReply FENCED = new BatchReply(true, List.of(), List.of());
 }

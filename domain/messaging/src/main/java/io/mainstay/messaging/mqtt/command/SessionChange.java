@@ -1,5 +1,10 @@
 package io.mainstay.messaging.mqtt.command;
 
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.Leveled;
+import io.mainstay.common.codec.Tag;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -14,11 +19,13 @@ public sealed interface SessionChange {
     }
 
     /// @param ttlMs the message's expiry interval from its publication, or -1
+    @Encoded
     record Will(MqttApplicationMessage message, long delayMs, long ttlMs) {}
 
     /// Returns the session's id, and 1 if it existed.
     ///
     /// @param mayTakeOver whether the user may resume or replace the session of another user
+    @Tag(1)
     record Connect(
             VhostId vhost,
             String clientId,
@@ -35,13 +42,17 @@ public sealed interface SessionChange {
     }
 
     /// Changes nothing. Its result shows whether the connection still has the session.
+    @Tag(12)
     record Verify() implements SessionChange {}
 
+    @Tag(11)
     record DiscardWill() implements SessionChange {}
 
+    @Tag(2)
     record Disconnect(long expiryMs) implements SessionChange {}
 
     /// Adds or replaces a subscription, and returns its id.
+    @Tag(3)
     record Subscribe(StoredSubscription subscription) implements SessionChange {
         @Override
         public int weight() {
@@ -49,6 +60,7 @@ public sealed interface SessionChange {
         }
     }
 
+    @Tag(4)
     record Unsubscribe(String filter) implements SessionChange {
         @Override
         public int weight() {
@@ -57,6 +69,7 @@ public sealed interface SessionChange {
     }
 
     /// Records that a subscription has received its retained messages.
+    @Tag(5)
     record EndRetained(String filter) implements SessionChange {
         @Override
         public int weight() {
@@ -67,6 +80,7 @@ public sealed interface SessionChange {
     record Incoming(int packetId, MqttApplicationMessage message) {}
 
     /// Adds messages to the outbox, and retains them if requested. Returns the outbox sequence of each, or 0 if it exceeds a limit. A packet id of QoS 2 that is not released returns its earlier sequence.
+    @Tag(6)
     record Publish(List<Incoming> messages) implements SessionChange {
         @Override
         public int weight() {
@@ -75,14 +89,18 @@ public sealed interface SessionChange {
     }
 
     /// The client's PUBREL.
+    @Tag(7)
     record ReleaseIncoming(int packetId) implements SessionChange {}
 
     /// The origin of a delivery.
+    @Encoded
     sealed interface Source {}
 
     /// @param owner the id of the session or shared subscription
+    @Tag(1)
     record FromQueue(long owner, long queue, long sequence) implements Source {}
 
+    @Tag(0)
     record FromRetained(String filter) implements Source {}
 
     record Outgoing(StagedDelivery delivery, Source source) {}
@@ -90,7 +108,14 @@ public sealed interface SessionChange {
     /// Moves messages into the session. Returns 1 for each, or 0 if any session has staged it before.
     ///
     /// @param staysInLog whether the session keeps only the location of each message. Requires format level 6
-    record Stage(List<Outgoing> messages, boolean staysInLog) implements SessionChange {
+    @Tag({StageCodec.COPIED, StageCodec.IN_LOG})
+    @CodedBy(StageCodec.class)
+    record Stage(List<Outgoing> messages, boolean staysInLog) implements SessionChange, Leveled {
+        @Override
+        public int requiredLevel() {
+            return staysInLog ? FormatLevel.V0_4 : 0;
+        }
+
         /// A session may stage this much after others have used up the limit, up to twice that limit. An empty change tests for room beyond it.
         public static final int ALLOWANCE_BYTES = 4 << 10;
 
@@ -105,8 +130,10 @@ public sealed interface SessionChange {
     }
 
     /// The client's PUBREC.
+    @Tag(9)
     record ReleaseOutgoing(int packetId) implements SessionChange {}
 
     /// The client's PUBCOMP or PUBACK.
+    @Tag(10)
     record CompleteOutgoing(int packetId) implements SessionChange {}
 }

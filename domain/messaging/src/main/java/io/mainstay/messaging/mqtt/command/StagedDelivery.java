@@ -1,5 +1,8 @@
 package io.mainstay.messaging.mqtt.command;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,11 @@ public record StagedDelivery(
         @Nullable MqttApplicationMessage message,
         List<Integer> identifiers,
         @Nullable LoggedMessage location) {
+
+    /// Omits the location, which format level 5 lacks.
+    public static final FieldCodec<StagedDelivery> CODEC =
+            FieldCodec.ofFields(StagedDelivery::write, StagedDelivery::read);
+
     private static final int LOGGED_BYTES = 192;
 
     public StagedDelivery(
@@ -37,5 +45,47 @@ public record StagedDelivery(
             return message.weight() + 20 * identifiers.size();
         }
         return location == null ? 128 : LOGGED_BYTES + 20 * identifiers.size();
+    }
+
+    static void write(FieldWriter out, StagedDelivery delivery) {
+        MqttApplicationMessage.CODEC.writeNullable(out.number(delivery.packetId), delivery.message);
+        FieldCodec.INT.writeAll(out, delivery.identifiers);
+    }
+
+    static StagedDelivery read(FieldReader in) {
+        return new StagedDelivery(
+                (int) in.number(),
+                MqttApplicationMessage.CODEC.readNullable(in),
+                FieldCodec.INT.readAll(in));
+    }
+
+    /// Writes the field that [#CODEC] omits.
+    public static void writeLocations(FieldWriter out, List<StagedDelivery> deliveries) {
+        deliveries.forEach(each -> LoggedMessage.CODEC.writeNullable(out, each.location));
+    }
+
+    /// Returns the deliveries with the output of [#writeLocations].
+    public static List<StagedDelivery> readLocations(
+            FieldReader in, List<StagedDelivery> deliveries) {
+        return deliveries.stream()
+                .map(each -> each.withLocation(LoggedMessage.CODEC.readNullable(in)))
+                .toList();
+    }
+
+    /// Encodes deliveries, and then their locations if any has one. Nothing may follow.
+    public static final class ListCodec {
+        private ListCodec() {}
+
+        public static void write(FieldWriter out, List<StagedDelivery> deliveries) {
+            CODEC.writeAll(out, deliveries);
+            if (deliveries.stream().anyMatch(each -> each.location != null)) {
+                writeLocations(out, deliveries);
+            }
+        }
+
+        public static List<StagedDelivery> read(FieldReader in) {
+            List<StagedDelivery> deliveries = CODEC.readAll(in);
+            return in.hasMore() ? readLocations(in, deliveries) : deliveries;
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.mqtt.command;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
 
 import org.jspecify.annotations.Nullable;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param identifier the client's subscription identifier, or 0
 /// @param id marks its binding, so that a late unbind cannot remove that of a newer subscription. The members of a shared subscription have the same id
 /// @param retainedAfter the retained messages of the topics after this one are still to be sent; `null` if none are
+@Encoded
 public record StoredSubscription(
         String filter,
         int qos,
@@ -17,6 +20,10 @@ public record StoredSubscription(
         int identifier,
         long id,
         @Nullable String retainedAfter) {
+
+    public static final FieldCodec<StoredSubscription> CODEC =
+            FieldCodec.of(StoredSubscription.class);
+
     public boolean isShared() {
         return MqttTopics.isShared(filter);
     }

@@ -1,13 +1,13 @@
 package io.mainstay.messaging.mqtt.service;
 
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Query;
@@ -19,9 +19,6 @@ import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
-import io.mainstay.messaging.mqtt.command.MqttFields;
-import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionContents;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionName;
@@ -46,74 +43,36 @@ public final class MqttStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttStore.class);
 
     static final int GROUP = GroupKind.DATA.id(1);
-    public static final Codec<BatchReply> REPLY =
-            Codec.ofFields(MqttFields::writeReply, MqttFields::readReply);
 
     static final Query<MqttMachine, SessionName, SessionContents> SESSION =
             new Query<>(
                     MachineId.MQTT,
                     1,
-                    Codec.ofFields(
-                            (out, name) ->
-                                    MqttFields.writeVhost(out, name.vhost()).text(name.clientId()),
-                            in -> new SessionName(MqttFields.readVhost(in), in.text())),
-                    Codec.ofFields(
-                            (out, session) -> {
-                                out.number(session.id()).number(session.lastId());
-                                MqttFields.writeList(
-                                        out,
-                                        session.subscriptions(),
-                                        MqttFields::writeSubscription);
-                                MqttFields.writeList(
-                                        out, session.staged(), MqttFields::writeDelivery);
-                                if (session.staged().stream()
-                                        .anyMatch(each -> each.location() != null)) {
-                                    MqttFields.writeLocations(out, session.staged());
-                                }
-                            },
-                            in ->
-                                    new SessionContents(
-                                            in.number(),
-                                            in.number(),
-                                            MqttFields.readList(in, MqttFields::readSubscription),
-                                            readDeliveries(in))),
+                    FieldCodec.of(SessionName.class),
+                    FieldCodec.of(SessionContents.class),
                     MqttMachine::session);
 
     static final Query<MqttMachine, PageRequest, Page> RETAINED =
             new Query<>(
                     MachineId.MQTT,
                     2,
-                    Codec.ofFields(
-                            (out, request) ->
-                                    MqttFields.writeVhost(out, request.vhost())
-                                            .text(request.filter())
-                                            .text(request.after()),
-                            in -> new PageRequest(MqttFields.readVhost(in), in.text(), in.text())),
-                    Codec.ofFields(
-                            (out, page) -> {
-                                MqttFields.writeList(
-                                        out, page.messages(), MqttFields::writeMessage);
-                                MqttFields.writeOptional(out, page.next());
-                            },
-                            in ->
-                                    new Page(
-                                            MqttFields.readList(in, MqttFields::readMessage),
-                                            MqttFields.readOptional(in))),
+                    FieldCodec.of(PageRequest.class),
+                    FieldCodec.of(Page.class),
                     MqttMachine::retained);
 
     static final RpcMethod<List<Long>, List<Long>> AWAIT_FORWARDED =
             new RpcMethod<>(
                     RpcMethod.Numbers.MQTT_AWAIT_FORWARDED,
                     5_000,
-                    Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers),
-                    Codec.ofFields(MqttFields::writeNumbers, MqttFields::readNumbers));
+                    FieldCodec.LONG.list(),
+                    FieldCodec.LONG.list());
 
     static final RpcMethod<LoggedMessage, MqttApplicationMessage> READ_STAGED =
             new RpcMethod<>(
                     RpcMethod.Numbers.MQTT_READ_STAGED,
                     10_000,
-                    Codec.ofFields(MqttFields::writeLocation, MqttFields::readLocation),
-                    Codec.ofFields(MqttFields::writeMessage, MqttFields::readMessage));
+                    LoggedMessage.CODEC,
+                    MqttApplicationMessage.CODEC);
 
     /// Only a hint: the node also learns of evictions with its next renewal.
     static final RpcMethod<Boolean, Boolean> EVICTED =
@@ -132,7 +91,7 @@ public final class MqttStore implements AutoCloseable {
     public static ReplicatedService<MqttMachine, BatchReply> newService() {
         return ReplicatedService.builder(
                         MachineId.MQTT, group -> group.id() == GROUP, _ -> new MqttMachine())
-                .replies(REPLY)
+                .replies(BatchReply.CODEC)
                 .query(SESSION)
                 .query(RETAINED)
                 .build();
@@ -208,16 +167,11 @@ public final class MqttStore implements AutoCloseable {
                 });
     }
 
-    private static List<StagedDelivery> readDeliveries(FieldReader in) {
-        List<StagedDelivery> staged = MqttFields.readList(in, MqttFields::readDelivery);
-        return in.hasMore() ? MqttFields.readLocations(in, staged) : staged;
-    }
-
     private static Result<MqttApplicationMessage> read(RaftGroup group, LoggedMessage location) {
         try {
             ByteBuffer stored = group.payloads().read(location.address(), location.bytes());
             return new Result.Applied<>(
-                    MqttFields.readMessage(new FieldReader(stored.duplicate())));
+                    MqttApplicationMessage.CODEC.read(new FieldReader(stored.duplicate())));
         } catch (IOException | RuntimeException e) {
             // Another connection may have completed the delivery meanwhile.
             LOG.warn("Cannot read a message of a resumed MQTT session: {}", e.toString());
@@ -228,8 +182,7 @@ public final class MqttStore implements AutoCloseable {
 
     /// All commands may use the reserved disk space: subscribers need them to drain their queues, and the disk alarm stops publishers.
     static EncodedCommand encode(MqttCommand command) {
-        return new EncodedCommand(
-                MqttCommandCodec.levelOf(command), MqttCommandCodec.encode(command), true);
+        return EncodedCommand.of(MqttCommand.CODEC, command, true);
     }
 
     public void write(MqttCommand command, Consumer<Result<BatchReply>> done) {

@@ -2,13 +2,16 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
+import io.mainstay.messaging.mqtt.command.StageCodec;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
 import io.mainstay.messaging.mqtt.command.VhostId;
@@ -59,14 +62,16 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
             long nextDeadlineMs,
             List<MqttCommand.ExpireLease> leases) {}
 
+    @Encoded
     public record SessionName(VhostId vhost, String clientId) {}
 
     /// @param lastId all subscriptions that are made later have higher ids
+    @Encoded
     public record SessionContents(
             long id,
             long lastId,
             List<StoredSubscription> subscriptions,
-            List<StagedDelivery> staged) {}
+            @CodedBy(StagedDelivery.ListCodec.class) List<StagedDelivery> staged) {}
 
     /// The part of the outbox after some sequence, up to `lastSequence`.
     public record OutboxTail(
@@ -81,6 +86,10 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     private volatile Stats stats = computeStats();
     private volatile @Nullable Listener listener;
 
+    public MqttMachine() {
+        super(MachineId.MQTT, MqttCommand.CODEC);
+    }
+
     public void setListener(@Nullable Listener newListener) {
         listener = newListener;
     }
@@ -94,23 +103,13 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     }
 
     @Override
-    public MachineId id() {
-        return MachineId.MQTT;
-    }
-
-    @Override
-    public MqttCommand decode(int version, ByteBuffer command) {
-        return decode(version, command, 0);
-    }
-
-    @Override
     public MqttCommand decode(int version, ByteBuffer command, long address) {
-        return MqttCommandCodec.decode(version, command, address);
+        return EncodedCommand.decode(StageCodec.locating(address), version, command);
     }
 
     @Override
     public boolean retainsPayload(MqttCommand command) {
-        return MqttCommandCodec.staysInLog(command);
+        return command.staysInLog();
     }
 
     @Override

@@ -2,9 +2,10 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.VhostId;
 
 import java.util.List;
@@ -13,8 +14,12 @@ import java.util.TreeSet;
 
 /// The accepted messages that the leader has not yet forwarded to their queues.
 public final class MqttOutbox {
+
+    private static final FieldCodec<Entry> ENTRY_CODEC = FieldCodec.of(Entry.class);
+
     public static final int MAX_REJECTED = 4_096;
 
+    @Encoded
     public record Entry(long sequence, VhostId vhost, MqttApplicationMessage message) {}
 
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
@@ -53,27 +58,16 @@ public final class MqttOutbox {
     }
 
     void write(FieldWriter out, Runnable endOfItem) {
-        MqttFields.writeList(
-                out,
-                entries.values(),
-                (_, entry) -> {
-                    MqttFields.writeMessage(
-                            MqttFields.writeVhost(out.number(entry.sequence), entry.vhost),
-                            entry.message);
-                    endOfItem.run();
-                });
-        MqttFields.writeNumbers(out, rejected);
+        out.count(entries.size());
+        for (Entry entry : entries.values()) {
+            ENTRY_CODEC.write(out, entry);
+            endOfItem.run();
+        }
+        FieldCodec.LONG.writeAll(out, rejected);
     }
 
     void read(FieldReader in) {
-        MqttFields.readList(
-                        in,
-                        _ ->
-                                new Entry(
-                                        in.number(),
-                                        MqttFields.readVhost(in),
-                                        MqttFields.readMessage(in)))
-                .forEach(this::add);
-        rejected.addAll(MqttFields.readNumbers(in));
+        ENTRY_CODEC.readAll(in).forEach(this::add);
+        rejected.addAll(FieldCodec.LONG.readAll(in));
     }
 }

@@ -5,7 +5,6 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.messaging.message.MqttApplicationMessage;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
@@ -254,19 +253,17 @@ final class MqttState {
     void write(FieldWriter out, Runnable endOfItem) {
         out.number(lastId).number(publisher).number(limitBytes).number(leases.size());
         leases.forEach((node, lease) -> lease.write(out.number(node)));
-        MqttFields.writeList(
-                out,
-                sessions.values(),
-                (_, session) -> {
-                    session.write(out);
-                    endOfItem.run();
-                });
+        out.count(sessions.size());
+        for (StoredSession session : sessions.values()) {
+            session.write(out);
+            endOfItem.run();
+        }
         retained.write(out, endOfItem);
         outbox.write(out, endOfItem);
         claims.write(out, endOfItem);
         if (!payloads.isEmpty()) {
             for (StoredSession session : sessions.values()) {
-                MqttFields.writeLocations(out, session.staged());
+                StagedDelivery.writeLocations(out, session.staged());
                 endOfItem.run();
             }
         }
@@ -280,7 +277,7 @@ final class MqttState {
         for (int left = in.count(1); left > 0; left--) {
             leases.put((int) in.number(), NodeLease.read(in));
         }
-        for (StoredSession session : MqttFields.readList(in, StoredSession::read)) {
+        for (StoredSession session : in.list(() -> StoredSession.read(in))) {
             sessions.put(session.key, session);
             count(session, 1);
             session.subscriptions().stream()

@@ -2,8 +2,8 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.mqtt.command.BatchReply;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,15 +24,15 @@ final class NodeLease {
     }
 
     void write(FieldWriter out) {
-        MqttFields.writeReply(out.number(id).number(lastNumber), lastReply);
-        MqttFields.writeNumbers(out, evicted);
+        BatchReply.CODEC.write(out.number(id).number(lastNumber), lastReply);
+        FieldCodec.LONG.writeAll(out, evicted);
     }
 
     static NodeLease read(FieldReader in) {
         NodeLease lease = new NodeLease(in.number());
         lease.lastNumber = in.number();
-        lease.lastReply = MqttFields.readReply(in);
-        lease.evicted.addAll(MqttFields.readNumbers(in));
+        lease.lastReply = BatchReply.CODEC.read(in);
+        lease.evicted.addAll(FieldCodec.LONG.readAll(in));
         return lease;
     }
 }

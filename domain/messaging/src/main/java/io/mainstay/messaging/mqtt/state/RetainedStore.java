@@ -2,9 +2,9 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.messaging.message.MqttApplicationMessage;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
 
@@ -23,9 +23,11 @@ public final class RetainedStore {
     private static final int MAX_SCANNED = 4_096;
 
     /// @param after the last topic of the previous page, or empty
+    @Encoded
     public record PageRequest(VhostId vhost, String filter, String after) {}
 
     /// @param next the `after` of the next page, or `null` at the end
+    @Encoded
     public record Page(List<MqttApplicationMessage> messages, @Nullable String next) {}
 
     private record Deadline(long timeMs, VhostKey key) {}
@@ -130,14 +132,15 @@ public final class RetainedStore {
         out.number(messages.size());
         messages.forEach(
                 (key, message) -> {
-                    MqttFields.writeMessage(MqttFields.writeVhost(out, key.vhost()), message);
+                    VhostId.write(out, key.vhost());
+                    MqttApplicationMessage.CODEC.write(out, message);
                     endOfItem.run();
                 });
     }
 
     void read(FieldReader in) {
         for (int left = in.count(1); left > 0; left--) {
-            put(MqttFields.readVhost(in), MqttFields.readMessage(in), Long.MAX_VALUE);
+            put(VhostId.read(in), MqttApplicationMessage.CODEC.read(in), Long.MAX_VALUE);
         }
     }
 }

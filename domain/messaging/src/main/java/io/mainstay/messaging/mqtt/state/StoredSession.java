@@ -2,8 +2,8 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.messaging.message.MqttApplicationMessage;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
@@ -18,6 +18,10 @@ import java.util.TreeMap;
 
 /// The state of one client id. Its collections are created on first use, since many stay empty.
 final class StoredSession {
+
+    private static final FieldCodec<SessionChange.Will> WILL_CODEC =
+            FieldCodec.of(SessionChange.Will.class);
+
     static final int OFFLINE = -1;
     static final int PACKET_ID_BYTES = 80;
     private static final int LEVEL_BYTES = 128;
@@ -150,9 +154,9 @@ final class StoredSession {
         return null;
     }
 
-    /// Reads the output of [MqttFields#writeLocations] for this session's deliveries.
+    /// Reads the output of [StagedDelivery#writeLocations] for this session's deliveries.
     void readLocations(FieldReader in) {
-        List<StagedDelivery> located = MqttFields.readLocations(in, staged);
+        List<StagedDelivery> located = StagedDelivery.readLocations(in, staged);
         staged = List.of();
         stagedBytes = 0;
         located.forEach(this::stage);
@@ -166,9 +170,9 @@ final class StoredSession {
                 .number(node)
                 .number(connection)
                 .number(disconnectedMs);
-        MqttFields.writeWill(out, will);
-        MqttFields.writeList(out, subscriptions.values(), MqttFields::writeSubscription);
-        MqttFields.writeList(out, staged, MqttFields::writeDelivery);
+        WILL_CODEC.writeNullable(out, will);
+        StoredSubscription.CODEC.writeAll(out, subscriptions.values());
+        StagedDelivery.CODEC.writeAll(out, staged);
         out.number(incoming.size());
         incoming.forEach((packetId, sequence) -> out.number(packetId).number(sequence));
     }
@@ -180,9 +184,9 @@ final class StoredSession {
         session.node = (int) in.number();
         session.connection = in.number();
         session.disconnectedMs = in.number();
-        session.will = MqttFields.readWill(in);
-        MqttFields.readList(in, MqttFields::readSubscription).forEach(session::put);
-        MqttFields.readList(in, MqttFields::readDelivery).forEach(session::stage);
+        session.will = WILL_CODEC.readNullable(in);
+        StoredSubscription.CODEC.readAll(in).forEach(session::put);
+        StagedDelivery.CODEC.readAll(in).forEach(session::stage);
         for (int left = in.count(1); left > 0; left--) {
             session.addIncoming((int) in.number(), in.number());
         }

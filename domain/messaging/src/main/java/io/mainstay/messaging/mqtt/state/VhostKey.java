@@ -2,7 +2,6 @@ package io.mainstay.messaging.mqtt.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.messaging.mqtt.command.MqttFields;
 import io.mainstay.messaging.mqtt.command.VhostId;
 
 import java.util.Set;
@@ -35,10 +34,11 @@ record VhostKey(VhostId vhost, String name) implements Comparable<VhostKey> {
     }
 
     FieldWriter write(FieldWriter out) {
-        return MqttFields.writeVhost(out, vhost).text(name);
+        VhostId.write(out, vhost);
+        return out.text(name);
     }
 
     static VhostKey read(FieldReader in) {
-        return new VhostKey(MqttFields.readVhost(in), in.text());
+        return new VhostKey(VhostId.read(in), in.text());
     }
 }

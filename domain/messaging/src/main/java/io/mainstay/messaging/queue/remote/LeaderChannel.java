@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.remote;
 
+import io.mainstay.common.FieldReader;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,7 @@ final class LeaderChannel {
         if (id == NOT_OPEN) {
             scheduleOpen();
         } else {
-            manager.send(node, id, SessionRequestCodec.encode(request));
+            manager.send(node, id, SessionRequest.CODEC.encode(request));
         }
     }
 
@@ -249,9 +250,9 @@ final class LeaderChannel {
                         return;
                     }
                     manager.onLeaderConfirmed(group, node());
-                    SessionFieldReader in = new SessionFieldReader(responses);
+                    FieldReader in = new FieldReader(responses);
                     while (in.hasMore()) {
-                        handle(SessionResponseCodec.decode(in));
+                        handle(SessionResponse.CODEC.read(in));
                     }
                     listener.onBatchEnd();
                 });

@@ -1,9 +1,11 @@
 package io.mainstay.messaging.queue.remote;
 
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.FieldOrder;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.QueueStats;
 
-import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -11,6 +13,8 @@ import java.util.TreeMap;
 ///
 /// @param byQueue the stats by queue id
 /// @param more whether more queues follow the last one
+@Encoded
+@FieldOrder({"more", "byQueue"})
 public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) {
 
     /// The maximum number of queues per response. Each takes at most 160 bytes.
@@ -29,28 +33,8 @@ public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) 
         return new RpcMethod<>(
                 number,
                 RpcMethod.DEFAULT_TIMEOUT_MS,
-                new RpcMethod.Codec<>() {
-                    @Override
-                    public ByteBuffer write(Long afterId) {
-                        return ByteBuffer.allocate(Long.BYTES).putLong(0, afterId);
-                    }
-
-                    @Override
-                    public Long read(ByteBuffer bytes) {
-                        return bytes.getLong();
-                    }
-                },
-                new RpcMethod.Codec<>() {
-                    @Override
-                    public ByteBuffer write(QueueStatsPage stats) {
-                        return stats.write();
-                    }
-
-                    @Override
-                    public QueueStatsPage read(ByteBuffer bytes) {
-                        return QueueStatsPage.read(bytes);
-                    }
-                });
+                FieldCodec.FIXED_LONG,
+                FieldCodec.of(QueueStatsPage.class));
     }
 
     /// Returns the page that follows the id `afterId`.
@@ -63,26 +47,5 @@ public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) 
             page.put(entry.getKey(), entry.getValue());
         }
         return new QueueStatsPage(page, false);
-    }
-
-    private ByteBuffer write() {
-        SessionFieldWriter out = new SessionFieldWriter(64 + 64 * byQueue.size());
-        out.flag(more).number(byQueue.size());
-        byQueue.forEach(
-                (queue, stats) -> {
-                    out.number(queue);
-                    out.stats(stats);
-                });
-        return out.finish();
-    }
-
-    private static QueueStatsPage read(ByteBuffer bytes) {
-        SessionFieldReader in = new SessionFieldReader(bytes);
-        boolean more = in.flag();
-        SortedMap<Long, QueueStats> byQueue = new TreeMap<>();
-        for (int left = in.count(1); left > 0; left--) {
-            byQueue.put(in.number(), in.stats());
-        }
-        return new QueueStatsPage(byQueue, more);
     }
 }

@@ -320,7 +320,7 @@ public final class RemoteSessionManager {
                         send(
                                 node,
                                 NODE_SESSION,
-                                SessionRequestCodec.encode(
+                                SessionRequest.CODEC.encode(
                                         new SessionRequest.AllReady(group, term)));
                     }
                 };

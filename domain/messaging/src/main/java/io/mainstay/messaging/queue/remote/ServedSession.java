@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -63,7 +64,7 @@ final class ServedSession {
     private @Nullable ServedSession previous;
 
     /// The responses that have not been flushed yet.
-    private SessionFieldWriter out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
+    private FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
 
     /// @param previous the same node's session that this one replaces, or `null`
     /// @param deferredTasks confined to the same executor
@@ -109,7 +110,7 @@ final class ServedSession {
     }
 
     void respond(SessionResponse response) {
-        SessionResponseCodec.encode(out, response);
+        SessionResponse.CODEC.write(out, response);
         if (out.bytesWritten() > MAX_BATCH_BYTES) {
             flush();
         }
@@ -118,7 +119,7 @@ final class ServedSession {
     private void flush() {
         if (out.bytesWritten() > 0) {
             ByteBuffer responses = out.finish();
-            out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
+            out = new FieldWriter(INITIAL_BUFFER_BYTES);
             responseSink.accept(responses);
         }
     }

@@ -106,7 +106,7 @@ public final class ServedSessionManager {
                             handle(
                                     node,
                                     payload.session(),
-                                    SessionRequestCodec.decode(payload.bytes())));
+                                    SessionRequest.CODEC.decode(payload.bytes())));
         }
     }
 

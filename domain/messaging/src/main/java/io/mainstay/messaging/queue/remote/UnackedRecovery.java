@@ -86,7 +86,7 @@ public final class UnackedRecovery {
     private void announce(int node, int group, int term) {
         FrameSplitter.send(
                 RemoteSessionManager.NODE_SESSION,
-                SessionRequestCodec.encode(new SessionRequest.LeaderElected(group, term)),
+                SessionRequest.CODEC.encode(new SessionRequest.LeaderElected(group, term)),
                 frame -> link.sendRequest(node, frame));
     }
 

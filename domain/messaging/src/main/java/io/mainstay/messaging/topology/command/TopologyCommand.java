@@ -1,12 +1,20 @@
 package io.mainstay.messaging.topology.command;
 
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Leveled;
 import io.mainstay.messaging.api.TopologyChange;
 
 import java.util.List;
 
 /// A command that changes the topology (virtual hosts, exchanges, queues, bindings, permissions and
 /// policies). Stored in the log of `meta`, the cluster's metadata raft group.
-public sealed interface TopologyCommand {
+@Encoded
+@CodedBy(TopologyCommandCodec.class)
+public sealed interface TopologyCommand extends Leveled {
+
+    FieldCodec<TopologyCommand> CODEC = FieldCodec.of(TopologyCommand.class);
 
     /// The raft id assumed for commands without a node id. They were written when there was only
     /// one node.
@@ -48,4 +56,9 @@ public sealed interface TopologyCommand {
 
     /// Deletes the exclusive queues of a closed connection.
     record ConnectionClosed(String owner) implements TopologyCommand {}
+
+    @Override
+    default int requiredLevel() {
+        return TopologyCommandCodec.levelOf(this);
+    }
 }

@@ -1,11 +1,9 @@
 package io.mainstay.messaging.topology.command;
 
-import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.StoredInput;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
-import io.mainstay.messaging.message.FieldTableException;
 
 import java.nio.ByteBuffer;
 
@@ -26,15 +24,6 @@ public final class TopologyFieldReader extends FieldReader {
     }
 
     public FieldTable table() {
-        try {
-            load(Integer.BYTES);
-            if (buffer.remaining() >= Integer.BYTES) {
-                load(Integer.BYTES + buffer.getInt(buffer.position()));
-            }
-            FieldTable table = FieldTableCodec.decode(buffer);
-            return table.isEmpty() ? FieldTable.EMPTY : table;
-        } catch (FieldTableException e) {
-            throw new Check.InvariantViolation("Malformed field table: " + e.getMessage());
-        }
+        return FieldTableCodec.read(this);
     }
 }

@@ -30,7 +30,7 @@ public final class TopologyFieldWriter extends FieldWriter {
     }
 
     public TopologyFieldWriter table(FieldTable table) {
-        raw(FieldTableCodec.encode(table));
+        FieldTableCodec.write(this, table);
         return this;
     }
 }

@@ -23,7 +23,6 @@ import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.rules.BindingFilter;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
@@ -279,10 +278,7 @@ public final class TopologyService implements Topology {
     private CompletableFuture<TopologyOutcome> propose(TopologyCommand command, boolean freeing) {
         CompletableFuture<TopologyOutcome> result = new CompletableFuture<>();
         commands.write(
-                new EncodedCommand(
-                        TopologyCommandCodec.levelOf(command),
-                        TopologyCommandCodec.encode(command),
-                        freeing),
+                EncodedCommand.of(TopologyCommand.CODEC, command, freeing),
                 reply -> whenVisible(() -> result.complete(outcomeOf(reply))));
         return result;
     }

@@ -9,6 +9,7 @@ import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
@@ -41,7 +42,6 @@ import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
 import io.mainstay.messaging.topology.view.VhostPermissionTable;
@@ -168,7 +168,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
 
     @Override
     public TopologyCommand decode(int version, ByteBuffer command) {
-        return TopologyCommandCodec.decode(version, command);
+        return EncodedCommand.decode(TopologyCommand.CODEC, version, command);
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.VhostId;
@@ -104,8 +103,8 @@ final class MqttWorkload implements SimWorkload {
     public SimWorkload.Command command(int group, long number, RandomGenerator random) {
         return new SimWorkload.Command(
                 MachineId.MQTT,
-                MqttCommandCodec.LEVEL,
-                MqttCommandCodec.encode(new MqttCommand.ExpireDue()));
+                MqttCommand.LEVEL,
+                MqttCommand.CODEC.encode(new MqttCommand.ExpireDue()));
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
-import io.mainstay.messaging.mqtt.command.MqttCommandCodec;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
@@ -40,8 +39,8 @@ class MqttMachineTest {
                                         0,
                                         timeMs,
                                         restored.decode(
-                                                MqttCommandCodec.LEVEL,
-                                                MqttCommandCodec.encode(command)))
+                                                MqttCommand.LEVEL,
+                                                MqttCommand.CODEC.encode(command)))
                                 .reply())
                 .isEqualTo(reply);
         ByteBuffer snapshot = ByteBuffer.allocate(1 << 16);
@@ -183,9 +182,9 @@ class MqttMachineTest {
                         .map(change -> new MqttCommand.Operation(connection, change))
                         .toList();
         var batch = new MqttCommand.Batch(1, 7, ++batchNumber, 20_000, operations);
-        ByteBuffer bytes = MqttCommandCodec.encode(batch);
+        ByteBuffer bytes = MqttCommand.CODEC.encode(batch);
         MqttCommand decoded =
-                machine.decode(MqttCommandCodec.levelOf(batch), bytes, connection << 20);
+                machine.decode(MqttCommand.CODEC.levelOf(batch), bytes, connection << 20);
         assertThat(machine.retainsPayload(decoded)).isEqualTo(staysInLog);
         return machine.apply(0, timeMs, decoded).reply().results().get(1);
     }

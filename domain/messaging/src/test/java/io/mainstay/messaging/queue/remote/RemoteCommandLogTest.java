@@ -75,7 +75,7 @@ class RemoteCommandLogTest implements SessionLink, QueueClusterView {
 
     @Override
     public void sendRequest(int node, ByteBuffer frame) {
-        if (SessionRequestCodec.decode(new FrameSplitter().reassemble(frame).bytes())
+        if (SessionRequest.CODEC.decode(new FrameSplitter().reassemble(frame).bytes())
                 instanceof SessionRequest.Propose propose) {
             sent.add(propose);
         }

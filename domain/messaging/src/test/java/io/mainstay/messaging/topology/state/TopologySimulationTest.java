@@ -10,7 +10,6 @@ import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.topology.TopologyCommandGenerator;
 import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 
 import org.junit.jupiter.api.Test;
 
@@ -57,8 +56,8 @@ class TopologySimulationTest {
                     new TopologyCommandGenerator(random).next(random.nextLong(1 << 12) << 16);
             return new Command(
                     MachineId.TOPOLOGY,
-                    TopologyCommandCodec.levelOf(command),
-                    TopologyCommandCodec.encode(command));
+                    TopologyCommand.CODEC.levelOf(command),
+                    TopologyCommand.CODEC.encode(command));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.mainstay.rocketmq.pop.state;
 
+import io.mainstay.common.codec.Encoded;
+
 import java.util.List;
 
 /// A cursor as one subscription sees it.
@@ -10,6 +12,7 @@ import java.util.List;
 /// @param floor the lowest offset that is neither acked nor skipped
 /// @param room how many more messages may be unacked
 /// @param visible the first unacked messages that the subscription may take, by offset
+@Encoded
 public record CursorView(
         long epoch,
         long version,
@@ -24,5 +27,6 @@ public record CursorView(
 
     /// @param topic the number of the subscribed topic
     /// @param otherFilters the fingerprints of the group's other filters for that topic
+    @Encoded
     public record Request(CursorKey key, int topic, List<Long> otherFilters, long nowMs) {}
 }

@@ -1,12 +1,26 @@
 package io.mainstay.rocketmq.pop.state;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.CodedBy;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.Since;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.timer.ClockReading;
 
 import java.util.List;
 
 /// A change of one cursor. Every command is conditional, so any node may propose it, and may propose it again.
+@Encoded
+@Since(PopCommand.LEVEL)
+@CodedBy(PopCommandCodec.class)
 public sealed interface PopCommand {
+
+    /// The format level of the first of these commands.
+    int LEVEL = FormatLevel.V0_3;
+
+    FieldCodec<PopCommand> CODEC = FieldCodec.of(PopCommand.class);
+
     CursorKey key();
 
     /// Replaces the cursor with one that has no unacked messages, if its epoch is `expectedEpoch`.
@@ -37,6 +51,7 @@ public sealed interface PopCommand {
     ///
     /// @param topic the number of the subscribed topic, which differs from the queue's for a retry
     /// @param filter the fingerprint of the subscription's filter; 0 for any
+    @Encoded
     record Parked(long offset, int topic, long filter) {}
 
     /// Changes those of the messages whose latest delivery has this receipt.

@@ -1,9 +1,9 @@
 package io.mainstay.rocketmq.pop.state;
 
-import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
@@ -18,7 +18,6 @@ import io.mainstay.rocketmq.pop.state.PopReply.Status;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -45,7 +44,12 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     private static final int UNACKED_BYTES = 112;
 
     public static final Query<PopMachine, CursorView.Request, CursorView> VIEW =
-            new Query<>(MachineId.POP, 1, PopCodecs.REQUEST, PopCodecs.VIEW, PopMachine::view);
+            new Query<>(
+                    MachineId.POP,
+                    1,
+                    FieldCodec.of(CursorView.Request.class),
+                    FieldCodec.of(CursorView.class),
+                    PopMachine::view);
 
     /// @param changedMs the time of the cursor's last command
     public record Progress(
@@ -105,6 +109,10 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
     private int totalUnacked;
     private volatile boolean hasCursors;
 
+    public PopMachine() {
+        super(MachineId.POP, PopCommand.CODEC);
+    }
+
     /// Returns the estimated heap. Any thread.
     public NamespaceBytes heapBytes() {
         return heapBytes;
@@ -116,17 +124,6 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
                 : CURSOR_BYTES
                         + HeapSize.of(key.group())
                         + (long) UNACKED_BYTES * cursor.unacked.size();
-    }
-
-    @Override
-    public MachineId id() {
-        return MachineId.POP;
-    }
-
-    @Override
-    public PopCommand decode(int version, ByteBuffer command) {
-        Check.that(version == PopCodecs.LEVEL, "Unsupported pop command version %d", version);
-        return PopCodecs.COMMAND.read(command);
     }
 
     @Override
@@ -313,7 +310,8 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
         out.number(lastVersion);
         cursors.forEach(
                 (key, cursor) -> {
-                    PopCodecs.writeKey(out, key).number(cursor.epoch).number(cursor.version);
+                    CursorKey.CODEC.write(out, key);
+                    out.number(cursor.epoch).number(cursor.version);
                     out.number(cursor.next).number(cursor.changedMs).number(cursor.unacked.size());
                     cursor.unacked.forEach(
                             (offset, message) -> {
@@ -332,7 +330,7 @@ public final class PopMachine extends SmallMachine<PopCommand, PopReply> {
         heapBytes.clear();
         lastVersion = in.number();
         while (in.hasMore()) {
-            CursorKey key = PopCodecs.readKey(in);
+            CursorKey key = CursorKey.CODEC.read(in);
             Cursor cursor = new Cursor(in.number(), in.number(), in.number(), in.number());
             for (int left = in.count(1); left > 0; left--) {
                 cursor.unacked.put(

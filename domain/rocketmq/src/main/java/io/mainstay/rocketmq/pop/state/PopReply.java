@@ -1,11 +1,17 @@
 package io.mainstay.rocketmq.pop.state;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.codec.Encoded;
+import io.mainstay.common.codec.FieldCodec;
 
 /// The result of a command.
 ///
 /// @param receipt identifies the delivery of a take; otherwise 0
+@Encoded
 public record PopReply(Status status, long receipt) {
+
+    public static final FieldCodec<PopReply> CODEC = FieldCodec.of(PopReply.class);
+
     public enum Status implements NumberedEnum {
         DONE(1),
         /// The cursor has changed, or the messages were delivered again.

@@ -1,12 +1,8 @@
 package io.mainstay.transactions.finding.state;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
-
-import java.nio.ByteBuffer;
 
 /// Stores the discrepancies from each service's latest report: mismatches between the transaction
 /// log and the calls that the service executed. Hosted in the first data raft group.
@@ -19,14 +15,8 @@ public final class DiscrepancyMachine
     /// The limit on stored discrepancies per service; an operator would not read more.
     public static final int MAX_PER_SERVICE = 50;
 
-    @Override
-    public MachineId id() {
-        return MachineId.FINDINGS;
-    }
-
-    @Override
-    public DiscrepancyCommand decode(int version, ByteBuffer command) {
-        return DiscrepancyCommand.decode(version, command);
+    public DiscrepancyMachine() {
+        super(MachineId.FINDINGS, DiscrepancyCommand.CODEC, DiscrepancyCommand.CODEC);
     }
 
     /// @return `false` if the table is full
@@ -45,15 +35,5 @@ public final class DiscrepancyMachine
     @Override
     protected String nameOf(DiscrepancyCommand report) {
         return report.service();
-    }
-
-    @Override
-    protected void writeValue(FieldWriter out, DiscrepancyCommand report) {
-        report.write(out);
-    }
-
-    @Override
-    protected DiscrepancyCommand readValue(FieldReader in) {
-        return DiscrepancyCommand.read(in);
     }
 }

@@ -1,7 +1,5 @@
 package io.mainstay.transactions.job.state;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.JobOutcome;
@@ -13,20 +11,12 @@ import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Remove;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Rescheduled;
 
-import java.nio.ByteBuffer;
-
 /// Stores all scheduled jobs. Hosted in the first data raft group, which also holds transactions.
 public final class ScheduledJobMachine
         extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
 
-    @Override
-    public MachineId id() {
-        return MachineId.JOBS;
-    }
-
-    @Override
-    public ScheduledJobCommand decode(int version, ByteBuffer command) {
-        return ScheduledJobCommand.decode(version, command);
+    public ScheduledJobMachine() {
+        super(MachineId.JOBS, ScheduledJobCommand.CODEC, ScheduledJob.CODEC);
     }
 
     @Override
@@ -73,15 +63,5 @@ public final class ScheduledJobMachine
     @Override
     protected String nameOf(ScheduledJob job) {
         return job.name();
-    }
-
-    @Override
-    protected void writeValue(FieldWriter out, ScheduledJob job) {
-        ScheduledJobCommand.write(out, job);
-    }
-
-    @Override
-    protected ScheduledJob readValue(FieldReader in) {
-        return ScheduledJobCommand.read(in);
     }
 }

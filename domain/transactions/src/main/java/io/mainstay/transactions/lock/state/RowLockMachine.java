@@ -6,6 +6,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.transactions.api.RowLocks.LockOutcome;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
@@ -85,7 +86,7 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
 
     @Override
     public RowLockCommand decode(int version, ByteBuffer command) {
-        return RowLockCommand.decode(version, command);
+        return EncodedCommand.decode(RowLockCommand.CODEC, version, command);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.mainstay.transactions.topic.state;
 
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
@@ -17,7 +15,6 @@ import io.mainstay.transactions.topic.command.MessageTopicCommand.Delete;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Subscribe;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Unsubscribe;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,14 +22,8 @@ import java.util.List;
 public final class MessageTopicMachine
         extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
 
-    @Override
-    public MachineId id() {
-        return MachineId.MESSAGE_TOPICS;
-    }
-
-    @Override
-    public MessageTopicCommand decode(int version, ByteBuffer command) {
-        return MessageTopicCommand.decode(version, command);
+    public MessageTopicMachine() {
+        super(MachineId.MESSAGE_TOPICS, MessageTopicCommand.CODEC, MessageTopic.CODEC);
     }
 
     @Override
@@ -94,22 +85,5 @@ public final class MessageTopicMachine
     @Override
     protected String nameOf(MessageTopic topic) {
         return topic.name();
-    }
-
-    @Override
-    protected void writeValue(FieldWriter out, MessageTopic topic) {
-        out.text(topic.name()).number(topic.version()).number(topic.subscribers().size());
-        topic.subscribers().forEach(each -> out.text(each.address()).text(each.remark()));
-    }
-
-    @Override
-    protected MessageTopic readValue(FieldReader in) {
-        String name = in.text();
-        long version = in.number();
-        List<Subscriber> subscribers = new ArrayList<>();
-        for (int remaining = in.count(2); remaining > 0; remaining--) {
-            subscribers.add(new Subscriber(in.text(), in.text()));
-        }
-        return new MessageTopic(name, version, subscribers);
     }
 }

@@ -1,8 +1,11 @@
 package io.mainstay.head.base.traffic;
 
+import io.mainstay.common.codec.Encoded;
+
 /// An open connection.
 ///
 /// @param id unique within one run of its node
+@Encoded
 public record ConnectionSnapshot(
         long id,
         String protocol,

@@ -1,6 +1,9 @@
 package io.mainstay.head.base.traffic;
 
+import io.mainstay.common.codec.Encoded;
+
 /// The traffic of one protocol.
+@Encoded
 public record ProtocolReport(
         String protocol, long connections, CountAndRate requests, CountAndRate errors) {
 
