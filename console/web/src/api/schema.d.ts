@@ -1141,9 +1141,16 @@ export interface NetworkRule {
  * The clients with one name on a port that requires no credentials.
  */
 export interface AnonymousClient {
+  /**
+   * A key of `openTo`.
+   */
   port: string;
   /**
-   * A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name.
+   * The protocol, as in the list of connections.
+   */
+  protocol: string;
+  /**
+   * For instances their service, prefixed with its namespace and a slash unless the namespace is `default`. For connections the client's name or else its address; for `messaging`, a user name.
    */
   name: string;
   /**

@@ -16,44 +16,6 @@ app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name |
 {{ and (not (empty (.Values.tls).secret)) (ne (toString (.Values.tls).required) "false") }}
 {{- end }}
 
-{{/* The open client ports, by name. */}}
-{{- define "mainstay.ports" }}
-http: 8700
-eureka: 8761
-grpc: 8701
-dtm: 36789
-dtm-grpc: 36790
-redis: 6379
-redis-sentinel: 26379
-openwire: 61616
-stomp: 61613
-stomp-ws: 15674
-mqtt: 1883
-mqtt-ws: 15675
-seata: 8091
-nacos: 8848
-nacos-grpc: 9848
-rocketmq: 9876
-rocketmq-broker: 10911
-rocketmq-grpc: 8081
-spring-config: 8888
-apollo: 8080
-management: 15672
-metrics: 15692
-{{- if eq (include "mainstay.tlsRequired" .) "false" }}
-amqp: 5672
-zookeeper: 2181
-gateway: 8000
-kafka: 9092
-{{- end }}
-{{- if (.Values.tls).secret }}
-amqps: 5671
-zookeeper-tls: 2281
-gateway-tls: 8443
-kafka-tls: 9093
-{{- end }}
-{{- end }}
-
 {{- define "mainstay.env" -}}
 {{- $isCluster := gt (int .Values.nodes) 1 -}}
 - name: MAINSTAY_NODE_ID

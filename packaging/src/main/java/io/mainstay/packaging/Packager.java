@@ -20,13 +20,6 @@ public final class Packager {
     /// The uid of the image's user, chosen to be unused on a typical host.
     static final int IMAGE_UID = 10_001;
 
-    /// The ports that listen without a TLS certificate, as in the Dockerfile and the chart.
-    static final List<String> PORTS =
-            List.of(
-                    "8700", "8761", "8701", "5672", "2181", "6379", "26379", "8000", "9092",
-                    "36789", "36790", "8091", "8848", "9848", "9876", "10911", "8081", "8888",
-                    "8080", "15672", "15692", "61616", "61613", "15674", "1883", "15675");
-
     private final Path checkout;
     private final Path to;
     private final String version;
@@ -165,10 +158,21 @@ public final class Packager {
         reportArtifact(file);
     }
 
+    /// Returns the ports that the Dockerfile exposes. That line is generated from the server's heads.
+    static List<String> exposedPorts(Path checkout) throws IOException {
+        Path dockerfile = checkout.resolve("packaging/Dockerfile");
+        for (String line : Files.readAllLines(dockerfile)) {
+            if (line.startsWith("EXPOSE ")) {
+                return List.of(line.substring("EXPOSE ".length()).split(" "));
+            }
+        }
+        throw new IOException(dockerfile + " has no EXPOSE line");
+    }
+
     /// Returns the execution parameters of the image.
-    private static Map<String, Object> imageConfig() {
+    private Map<String, Object> imageConfig() throws IOException {
         Map<String, Object> ports = new LinkedHashMap<>();
-        PORTS.forEach(port -> ports.put(port + "/tcp", Map.of()));
+        exposedPorts(checkout).forEach(port -> ports.put(port + "/tcp", Map.of()));
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("User", IMAGE_UID + ":" + IMAGE_UID);
         config.put(

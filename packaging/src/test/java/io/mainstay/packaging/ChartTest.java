@@ -24,9 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Checks the rendered manifests. `-Dmainstay.write-docs=true` regenerates those for `kubectl`.
 class ChartTest {
@@ -58,26 +55,10 @@ class ChartTest {
     }
 
     @Test
-    void everyDocumentedPlaintextPortIsExposedInEveryContainer() throws IOException {
-        Pattern row = Pattern.compile("\\| `([a-z0-9-]+)\\.port` \\| `(\\d+)` .*");
-        List<String> ports =
-                Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
-                        .map(row::matcher)
-                        .filter(Matcher::matches)
-                        .filter(port -> !port.group(1).matches("amqps|peer|.*-tls"))
-                        .map(port -> port.group(2))
-                        // The gRPC port of Nacos has no key.
-                        .flatMap(
-                                port ->
-                                        port.equals("8848")
-                                                ? Stream.of(port, "9848")
-                                                : Stream.of(port))
-                        .toList();
+    void everyPortOfTheImageIsInThePodAndTheService() throws IOException {
+        List<String> ports = Packager.exposedPorts(Path.of(".."));
 
         assertThat(ports).hasSizeGreaterThan(8);
-        assertThat(Packager.PORTS).containsExactlyInAnyOrderElementsOf(ports);
-        assertThat(Files.readString(Path.of("Dockerfile")))
-                .contains("EXPOSE " + String.join(" ", Packager.PORTS));
         assertThat(RenderedChart.of("mainstay").text())
                 .contains(ports.stream().map(port -> "containerPort: " + port + "}").toList())
                 .contains(ports.stream().map(port -> "port: " + port + ", target").toList());

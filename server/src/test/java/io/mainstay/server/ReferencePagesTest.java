@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.server.MetricsReferencePage.Family;
 import io.mainstay.server.command.CommandReferencePage;
 import io.mainstay.server.config.ConfigReferencePage;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 
 import org.junit.jupiter.api.Test;
@@ -27,19 +29,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Checks the generated pages under `docs`. `-Dmainstay.write-docs=true` rewrites them.
+/// Checks the generated pages under `docs`, and the ports in `packaging`.
+/// `-Dmainstay.write-docs=true` rewrites them.
 class ReferencePagesTest {
 
     private static final Path DOCS = Path.of("..", "docs");
+    private static final Path PACKAGING = Path.of("..", "packaging");
+    private static final PortListings PORTS = new PortListings(ServerModules.MAINSTAY);
 
     private static void isUpToDate(String name, String page) throws IOException {
         assertThat(page).as("Markdown shows an indented page as code").doesNotStartWith(" ");
-        Path file = DOCS.resolve(name);
+        isUpToDate(DOCS.resolve(name), page);
+    }
+
+    private static void isUpToDate(Path file, String page) throws IOException {
         if (Boolean.getBoolean("mainstay.write-docs")) {
             Files.createDirectories(file.getParent());
             Files.writeString(file, page);
@@ -60,6 +69,50 @@ class ReferencePagesTest {
     @Test
     void theConfigurationPageIsUpToDate() throws IOException {
         isUpToDate("reference/configuration.md", ConfigReferencePage.render());
+    }
+
+    @Test
+    void thePortsPageIsUpToDate() throws Exception {
+        Path page = DOCS.resolve("operations/ports.md");
+        isUpToDate(page, PORTS.portsPage(Files.readString(page)));
+    }
+
+    @Test
+    void thePortsOfTheImageAndTheChartAreUpToDate() throws IOException {
+        Path dockerfile = PACKAGING.resolve("Dockerfile");
+        isUpToDate(dockerfile, PORTS.dockerfile(Files.readString(dockerfile)));
+        isUpToDate(PACKAGING.resolve("helm/mainstay/templates/_ports.tpl"), PORTS.chartTemplate());
+    }
+
+    @Test
+    void composeFilePublishesTheDefaultPorts() throws IOException {
+        Map<String, Integer> ports = new HashMap<>(PORTS.defaultPorts());
+        // Kafka has a named listener for the host. The others are for use within the network.
+        ports.keySet().removeAll(List.of("kafka", "redis-sentinel", "rabbitmq-metrics"));
+
+        assertThat(Files.readString(PACKAGING.resolve("compose.yaml")))
+                .contains(
+                        ports.values().stream()
+                                .map(port -> "127.0.0.1:" + port + ":" + port)
+                                .toList());
+    }
+
+    @Test
+    void helpOfAccessNamesEveryProtocol() {
+        Map<String, CommandLine> access = program().getSubcommands().get("access").getSubcommands();
+        for (String command : List.of("open", "close")) {
+            String help =
+                    access.get(command)
+                            .getCommandSpec()
+                            .positionalParameters()
+                            .getFirst()
+                            .description()[0];
+            assertThat(help.substring("Listener: ".length(), help.indexOf('.')).split(", | or "))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.of(ClientProtocol.values())
+                                    .map(ClientProtocol::externalName)
+                                    .toList());
+        }
     }
 
     @Test

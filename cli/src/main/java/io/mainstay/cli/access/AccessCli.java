@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "access",
         description = {
             "Controls which listeners require authentication: eureka, grpc, zookeeper and http (admin API and console).",
-            "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. Messaging requires authentication as soon as any user exists.",
+            "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. The other protocols require authentication as soon as any user exists.",
             "Any protocol can be opened to listed networks, with a role and a namespace."
         },
         synopsisSubcommandLabel = "COMMAND",
@@ -22,6 +22,11 @@ import picocli.CommandLine.Option;
         })
 @Subcommands({ShowAccessCommand.class, ClosePortsCommand.class, OpenPortsCommand.class})
 public final class AccessCli {
+
+    /// For the help, which works without a node. A test compares it with the server's protocols.
+    static final String PROTOCOLS =
+            "http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config, apollo, rocketmq, openwire, stomp or mqtt";
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,

@@ -27,8 +27,7 @@ final class ClosePortsCommand extends AdminCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "PORT",
-            description =
-                    "Listener: http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config or apollo.")
+            description = "Listener: " + AccessCli.PROTOCOLS + ".")
     private List<String> ports = List.of();
 
     @Option(

@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /// Builds the warnings about unauthenticated clients that are rejected once their listener requires
@@ -29,16 +32,24 @@ public final class LockoutWarnings {
         return warning(client.get(ACCESS_PATH), ports);
     }
 
-    /// Returns the warning for adding a user whose role is not CLIENT. That closes all listeners
-    /// except those opened explicitly.
-    public static String forNewUser(AdminClient client) {
+    /// The effect of a new user on clients without credentials.
+    ///
+    /// @param ports the listeners that will require credentials
+    /// @param warning empty if no client is affected
+    public record Lockout(List<String> ports, String warning) {
+        public static final Lockout NONE = new Lockout(List.of(), "");
+    }
+
+    /// Returns the effect of adding a user whose role is not CLIENT. That closes all listeners except
+    /// those opened explicitly.
+    public static Lockout forNewUser(AdminClient client) {
         Object response;
         try {
             response = client.get(ACCESS_PATH);
         } catch (CliException failure) {
             if (failure.exitCode() == ExitCode.NOT_FOUND) {
                 // An older node has no such endpoint: its first user closes all listeners.
-                return "";
+                return Lockout.NONE;
             }
             throw failure;
         }
@@ -52,7 +63,7 @@ public final class LockoutWarnings {
                         }
                     });
         }
-        return warning(response, closing);
+        return new Lockout(closing, warning(response, closing));
     }
 
     private static String warning(@Nullable Object response, Collection<String> ports) {
@@ -66,26 +77,34 @@ public final class LockoutWarnings {
                         + ".";
     }
 
-    /// Lists the unauthenticated clients of the listeners, as in `ORDERS (3), CART (1)`.
+    /// Lists the unauthenticated clients of the listeners by protocol, as in
+    /// `eureka: ORDERS (3), CART (1); redis: 127.0.0.1 (2)`.
     static String clientNames(@Nullable Object response, Predicate<Object> ports) {
-        List<String> names = new ArrayList<>();
-        int omitted = 0;
+        Map<Object, List<String>> byProtocol = new LinkedHashMap<>();
         for (Object one : CliJson.list(response, "clients")) {
             Object port = CliJson.member(one, "port");
             if (port == null || !ports.test(port)) {
                 continue;
             }
-            if (names.size() < MAX_NAMES) {
-                // Untrusted clients choose these names.
-                names.add(
-                        "%s (%s)"
-                                .formatted(
-                                        TextTable.text(CliJson.member(one, "name")),
-                                        CliJson.member(one, "count")));
-            } else {
-                omitted++;
-            }
+            // A node before 0.4.0 names only the port.
+            Object protocol = Objects.requireNonNullElse(CliJson.member(one, "protocol"), port);
+            // Untrusted clients choose these names.
+            String name = TextTable.text(CliJson.member(one, "name"));
+            byProtocol
+                    .computeIfAbsent(protocol, _ -> new ArrayList<>())
+                    .add("%s (%s)".formatted(name, CliJson.member(one, "count")));
         }
-        return String.join(", ", names) + (omitted > 0 ? " and " + omitted + " more" : "");
+        StringJoiner all = new StringJoiner("; ");
+        byProtocol.forEach((protocol, names) -> all.add(protocol + ": " + abbreviate(names)));
+        return all.toString();
+    }
+
+    private static String abbreviate(List<String> names) {
+        return names.size() <= MAX_NAMES
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, MAX_NAMES))
+                        + " and "
+                        + (names.size() - MAX_NAMES)
+                        + " more";
     }
 }

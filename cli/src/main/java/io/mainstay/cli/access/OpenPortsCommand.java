@@ -31,7 +31,9 @@ final class OpenPortsCommand extends AdminCommand {
             arity = "1..*",
             paramLabel = "PORT",
             description =
-                    "Listener: http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata, nacos, redis, spring-config or apollo. Without --network, only eureka, grpc, zookeeper or http.")
+                    "Listener: "
+                            + AccessCli.PROTOCOLS
+                            + ". Without --network, only eureka, grpc, zookeeper or http.")
     private List<String> ports = List.of();
 
     @Option(

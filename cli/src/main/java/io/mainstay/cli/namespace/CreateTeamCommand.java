@@ -56,7 +56,7 @@ final class CreateTeamCommand extends TeamCommand {
         Map<String, String> settings = connectionSettings(client.get("/overview"));
         String chosen = user == null ? password.read(appUser()) : null;
         if (user == null) {
-            warnOrConfirm(yes, LockoutWarnings.forNewUser(client));
+            warnOrConfirm(yes, LockoutWarnings.forNewUser(client).warning());
         }
         result.put("namespace", team());
         result.put("vhost", team());

@@ -81,9 +81,11 @@ final class AddUserCommand extends UserAdminCommand {
         } else {
             rejectQuiet("random password", ": set MAINSTAY_NEW_PASSWORD");
         }
-        if (role != UserRole.CLIENT) {
-            warnOrConfirm(yes, LockoutWarnings.forNewUser(client));
-        }
+        LockoutWarnings.Lockout lockout =
+                role == UserRole.CLIENT
+                        ? LockoutWarnings.Lockout.NONE
+                        : LockoutWarnings.forNewUser(client);
+        warnOrConfirm(yes, lockout.warning());
         Object response = client.create(userPath(name), body, "user " + name, "user update");
         printResult(
                 response,
@@ -94,15 +96,17 @@ final class AddUserCommand extends UserAdminCommand {
                         + namespaceSuffix(namespaces)
                         + (home == null ? "" : ", with home " + home)
                         + secretLine(response, "password", "Password")
-                        + authenticationNotice(response));
+                        + authenticationNotice(response, lockout.ports()));
         return ExitCode.OK;
     }
 
-    private String authenticationNotice(@Nullable Object response) {
-        return !CliJson.list(response, "closed").isEmpty()
+    private String authenticationNotice(@Nullable Object response, List<String> closing) {
+        // The response names only the listeners that can be opened again.
+        List<?> closed = CliJson.list(response, "closed");
+        return !closed.isEmpty()
                 ? "\nAuthentication is now required on "
-                        + TextTable.text(CliJson.member(response, "closed"))
-                        + ", and for AMQP, Kafka, dtm and Seata. Use --user "
+                        + TextTable.text(closing.isEmpty() ? closed : String.join(", ", closing))
+                        + ". Use --user "
                         + name
                         + " with MAINSTAY_PASSWORD in the CLI,\nand http://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."
                 : "";

@@ -1,7 +1,7 @@
 package io.mainstay.server.command;
 
+import io.mainstay.head.base.ConfiguredPort;
 import io.mainstay.head.base.HeadFactory;
-import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
@@ -38,10 +38,7 @@ final class ConfigChecks {
         Set<Integer> ownPorts = RunningNodeProbe.openPorts(config.dataDir());
         for (HeadFactory head : config.modules().heads()) {
             if (head.isEnabled(config.values())) {
-                head.ports().stream()
-                        .filter(port -> port.isEnabled(config.values()))
-                        .map(port -> checkPort(config, port, ownPorts))
-                        .forEach(findings::add);
+                findings.addAll(checkPorts(config, head, ownPorts));
             }
         }
         return findings;
@@ -117,19 +114,26 @@ final class ConfigChecks {
                         "Set http.enabled to true.");
     }
 
-    private static DoctorFinding checkPort(
-            NodeConfig config, HeadPort port, Set<Integer> ownPorts) {
-        int number = port.port(config.values());
-        return ownPorts.contains(number)
-                ? DoctorFinding.ok(
-                        "port-" + port.id(),
-                        config.bind() + ":" + number + " is used by the running node")
-                : checkPort(port.id(), config.bind(), number);
+    private static List<DoctorFinding> checkPorts(
+            NodeConfig config, HeadFactory head, Set<Integer> ownPorts) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        for (ConfiguredPort port : head.enabledPorts(config.values())) {
+            findings.add(
+                    ownPorts.contains(port.number())
+                            ? DoctorFinding.ok(
+                                    "port-" + port.id(),
+                                    config.bind()
+                                            + ":"
+                                            + port.number()
+                                            + " is used by the running node")
+                            : checkPort(port, config.bind()));
+        }
+        return findings;
     }
 
-    /// @param name the port's name in the configuration
-    static DoctorFinding checkPort(String name, String bind, int port) {
-        String id = "port-" + name;
+    static DoctorFinding checkPort(ConfiguredPort configured, String bind) {
+        String id = "port-" + configured.id();
+        int port = configured.number();
         if (port == 0) {
             return DoctorFinding.ok(id, "any free port");
         }
@@ -142,8 +146,8 @@ final class ConfigChecks {
                     id,
                     bind + ":" + port + " cannot be bound: " + inUse.getMessage(),
                     "If it is your node, pass its --data or --config. Otherwise stop the process that uses the port or set "
-                            + name
-                            + ".port.");
+                            + configured.key()
+                            + ".");
         }
     }
 }

@@ -71,9 +71,9 @@ final class PreflightChecks {
                         head ->
                                 head.isEnabled(config.values())
                                         && !head.toleratesPortConflict(config.values()))
-                .flatMap(head -> head.ports().stream())
-                .filter(port -> port.isEnabled(config.values()) && port.port(config.values()) != 0)
-                .forEach(port -> checkPort(port.id() + ".port", port.port(config.values())));
+                .flatMap(head -> head.enabledPorts(config.values()).stream())
+                .filter(port -> port.number() != 0)
+                .forEach(port -> checkPort(port.key(), port.number()));
     }
 
     private void checkPort(String key, int port) {

@@ -134,10 +134,12 @@ public final class StartCommand implements Callable<Integer> {
 
     private void printBanner(Map<String, String> addresses, NodeConfig config) {
         CommandSpec present = spec;
-        if (present == null) {
-            return;
+        if (present != null) {
+            printBanner(present.commandLine().getOut(), addresses, config);
         }
-        PrintWriter out = present.commandLine().getOut();
+    }
+
+    static void printBanner(PrintWriter out, Map<String, String> addresses, NodeConfig config) {
         out.println("Mainstay " + BuildInfo.current() + " is ready.");
         out.println();
         TextTable table = new TextTable("listener", "address");

@@ -4,6 +4,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.server.controller.DataListeners;
 import io.mainstay.server.directory.NewDirectoryMarker;
@@ -23,12 +24,16 @@ import java.util.function.Consumer;
 
 /// Starts a node's heads (protocol listeners) and lists their endpoints. Below format level 5, the
 /// heads that need data replicas open and close when the node gains and loses those. Thread-safe.
-final class HeadManager implements DataListeners {
+final class HeadManager implements NodeHeads, DataListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
 
+    private record Started(HeadFactory factory, Head head) {}
+
+    private final List<HeadFactory> factories;
+
     /// Changes while requests already read it.
-    private final List<Head> running = new CopyOnWriteArrayList<>();
+    private final List<Started> running = new CopyOnWriteArrayList<>();
 
     // The following fields are guarded by this object.
 
@@ -44,16 +49,26 @@ final class HeadManager implements DataListeners {
     private final List<Consumer<Map<String, String>>> watchers = new ArrayList<>();
     private String loggedFailure = "";
 
+    HeadManager(List<HeadFactory> factories) {
+        this.factories = factories;
+    }
+
+    @Override
+    public List<HeadFactory> all() {
+        return factories;
+    }
+
+    @Override
+    public List<HeadFactory> running() {
+        return running.stream().map(Started::factory).toList();
+    }
+
     /// Starts the enabled heads, one after the other.
     ///
     /// @param servesData whether this node can serve queues, topics and transactions
     /// @param parts receives what stops the heads
     /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
-    synchronized void start(
-            List<HeadFactory> factories,
-            HeadContext headContext,
-            boolean servesData,
-            CloseableStack parts)
+    synchronized void start(HeadContext headContext, boolean servesData, CloseableStack parts)
             throws IOException {
         for (HeadFactory factory : factories) {
             factory.prepare(headContext);
@@ -65,7 +80,7 @@ final class HeadManager implements DataListeners {
             if (factory.isOptInAfterUpgrade()
                     && !factory.isConfigured(headContext.settings())
                     && !NewDirectoryMarker.exists(headContext.platform().disk())) {
-                String id = factory.ports().getFirst().id();
+                String id = factory.name();
                 LOG.info(
                         "The {} listener is off on an upgraded node; set {}.enabled=true to open it",
                         id,
@@ -91,7 +106,7 @@ final class HeadManager implements DataListeners {
     private Optional<Head> start(HeadFactory factory, HeadContext headContext) throws IOException {
         try {
             Head head = factory.start(headContext);
-            running.add(head);
+            running.add(new Started(factory, head));
             if (factory.requiresDataReplica()) {
                 dataHeads.add(head);
             }
@@ -106,9 +121,11 @@ final class HeadManager implements DataListeners {
     }
 
     private void stop(Head head) {
-        if (running.contains(head)) {
-            head.close();
-            running.remove(head);
+        for (Started started : running) {
+            if (started.head().equals(head)) {
+                head.close();
+                running.remove(started);
+            }
         }
     }
 
@@ -177,8 +194,8 @@ final class HeadManager implements DataListeners {
     List<Endpoint> endpoints() {
         // Called before every call to a transaction branch.
         List<Endpoint> all = new ArrayList<>();
-        for (Head head : running) {
-            all.addAll(head.endpoints());
+        for (Started started : running) {
+            all.addAll(started.head().endpoints());
         }
         return all;
     }

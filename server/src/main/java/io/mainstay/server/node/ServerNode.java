@@ -16,6 +16,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.LoginPolicies;
 import io.mainstay.head.base.NodeBackup;
+import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PeerNodeStats;
 import io.mainstay.head.base.TlsKeyFiles;
@@ -100,20 +101,22 @@ public final class ServerNode implements StartedNode {
 
     private final CloseableStack parts = new CloseableStack();
 
-    private final HeadManager heads = new HeadManager();
+    private final HeadManager heads;
 
     private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
 
     /// Set once every listener is open.
     private volatile boolean hasStarted;
 
-    private ServerNode() {}
+    private ServerNode(NodeConfig config) {
+        heads = new HeadManager(config.modules().heads());
+    }
 
     /// Starts a node and returns when it serves clients.
     ///
     /// @throws IOException with a user-facing message, after stopping everything that was started
     public static ServerNode start(NodeConfig config) throws IOException {
-        ServerNode node = new ServerNode();
+        ServerNode node = new ServerNode(config);
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             checkTls(config);
             LOG.info("Starting Mainstay {} on Java {}", BuildInfo.current(), Runtime.version());
@@ -334,8 +337,8 @@ public final class ServerNode implements StartedNode {
                 core.cluster().name(),
                 new TrafficMonitor(core.platform().clock(), core.platform().memory(), metrics));
         registerOutboundServices(config, core, httpLoops.of(FeatureEventLoops.Feature.ADMIN));
+        services.register(NodeHeads.class, heads);
         heads.start(
-                config.modules().heads(),
                 new HeadContext(
                         config.values(),
                         new NodeIdentity(

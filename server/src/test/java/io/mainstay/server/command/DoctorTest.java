@@ -2,6 +2,7 @@ package io.mainstay.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.ConfiguredPort;
 import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.rabbitmq.LegacyManagementUsers;
 import io.mainstay.server.command.DoctorFinding.Level;
@@ -111,11 +112,16 @@ class DoctorTest {
     void portInUseIsReported() throws Exception {
         try (ServerSocket owner = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertFinding(
-                    ConfigChecks.checkPort("http", "127.0.0.1", owner.getLocalPort()),
+                    ConfigChecks.checkPort(
+                            new ConfiguredPort("http", "http.port", owner.getLocalPort()),
+                            "127.0.0.1"),
                     "port-http",
                     Level.WARN);
         }
-        assertFinding(ConfigChecks.checkPort("http", "127.0.0.1", 0), "port-http", Level.OK);
+        assertFinding(
+                ConfigChecks.checkPort(new ConfiguredPort("http", "http.port", 0), "127.0.0.1"),
+                "port-http",
+                Level.OK);
     }
 
     @Test

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /// A minimal domain: one counter in the `meta` group. The guide to new domains refers to it.
-final class ExampleDomain implements Domain {
+public final class ExampleDomain implements Domain {
 
     private final DomainContext context;
     private final CounterMachine machine = new CounterMachine();
 
-    ExampleDomain(DomainContext context) {
+    public ExampleDomain(DomainContext context) {
         this.context = context;
     }
 

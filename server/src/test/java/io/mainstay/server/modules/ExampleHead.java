@@ -25,7 +25,7 @@ import java.util.List;
 
 /// A minimal head: responds to any input with a greeting and the number of visits. The guide to new
 /// heads refers to it.
-final class ExampleHead implements HeadFactory {
+public final class ExampleHead implements HeadFactory {
 
     private static final HeadPort PORT = new HeadPort("probe", 4711, "greetings");
 

@@ -14,6 +14,7 @@ import io.mainstay.head.base.CertificateName;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
@@ -51,6 +52,17 @@ public final class AmqpHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PLAIN, TLS);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.MESSAGING;
+    }
+
+    /// A connection is counted as `amqp10` once it has sent that version's header.
+    @Override
+    public List<String> protocols() {
+        return List.of("amqp", "amqp10");
     }
 
     /// `amqp.enabled` applies to the TLS port too.

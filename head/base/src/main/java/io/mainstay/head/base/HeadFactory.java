@@ -5,12 +5,15 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// Plugs a protocol into the server: declares its ports and settings, and starts its [Head]. The
-/// server knows protocols only through a list of these factories.
+/// Plugs a protocol into the server: describes its ports, logins and settings, and starts its
+/// [Head]. The server knows protocols only through a list of these factories. The access warnings,
+/// `doctor`, the start banner, the ports page, the image and the Helm chart all derive from them.
 ///
 /// ```
 /// ports, settings → load configuration → check → prepare all heads → start each head in order
@@ -19,6 +22,38 @@ public interface HeadFactory {
 
     /// Returns the ports that the head may listen on, the main one first.
     List<HeadPort> ports();
+
+    /// Returns the ports that follow from one of [#ports].
+    default List<DerivedPort> derivedPorts() {
+        return List.of();
+    }
+
+    /// Returns the head's name in messages and responses, which is the id of its main port.
+    default String name() {
+        return ports().getFirst().id();
+    }
+
+    /// Returns when the head's clients need credentials.
+    default HeadLogin login() {
+        return HeadLogin.WITH_FIRST_USER;
+    }
+
+    /// Returns the names under which the head may [count its connections][HeadContext#traffic]. By
+    /// default those are the ids of its ports.
+    default List<String> protocols() {
+        return Stream.concat(
+                        ports().stream().map(HeadPort::id),
+                        derivedPorts().stream().map(DerivedPort::id))
+                .toList();
+    }
+
+    /// Returns those of [#settings] that give the address to which the head sends its clients. Their
+    /// keys have the form `NAME.advertised-…`.
+    default List<Setting> advertisedAddressSettings() {
+        return settings().stream()
+                .filter(setting -> setting.key().contains(".advertised-"))
+                .toList();
+    }
 
     /// Returns the head's settings, apart from those of its ports.
     default List<Setting> settings() {
@@ -35,11 +70,33 @@ public interface HeadFactory {
         return ports().stream().anyMatch(port -> port.isEnabled(values));
     }
 
+    /// Returns those of [#ports] and [#derivedPorts] that a started head binds.
+    default List<ConfiguredPort> enabledPorts(SettingValues values) {
+        List<ConfiguredPort> enabled = new ArrayList<>();
+        for (HeadPort port : ports()) {
+            if (port.isEnabled(values)) {
+                enabled.add(new ConfiguredPort(port.id(), port.portKey(), port.port(values)));
+            }
+        }
+        for (DerivedPort port : derivedPorts()) {
+            if (port.base().isEnabled(values)) {
+                enabled.add(
+                        new ConfiguredPort(port.id(), port.base().portKey(), port.port(values)));
+            }
+        }
+        return enabled;
+    }
+
     /// Returns the configured ports of a started head that accept plaintext, by [Endpoint#id].
     default Map<String, Integer> plaintextPorts(SettingValues values) {
         Map<String, Integer> plaintext = new LinkedHashMap<>();
         for (HeadPort port : ports()) {
             if (port.isEnabled(values) && port.acceptsPlaintext(values)) {
+                plaintext.put(port.id(), port.port(values));
+            }
+        }
+        for (DerivedPort port : derivedPorts()) {
+            if (plaintext.containsKey(port.base().id())) {
                 plaintext.put(port.id(), port.port(values));
             }
         }

@@ -45,7 +45,7 @@ public record HeadPort(
     public List<Setting> settings() {
         return List.of(
                 Setting.number(
-                        id + ".port",
+                        portKey(),
                         Integer.toString(defaultPort),
                         "",
                         0,
@@ -59,14 +59,18 @@ public record HeadPort(
                         "Enables the " + id + " listener."));
     }
 
+    public String portKey() {
+        return id + ".port";
+    }
+
     /// Returns the configured port; 0 means any free port.
     public int port(SettingValues values) {
-        return values.intValue(id + ".port");
+        return values.intValue(portKey());
     }
 
     /// Returns whether one of the port's keys is set.
     public boolean isConfigured(SettingValues values) {
-        return values.isExplicitlySet(id + ".port") || values.isExplicitlySet(id + ".enabled");
+        return values.isExplicitlySet(portKey()) || values.isExplicitlySet(id + ".enabled");
     }
 
     /// Returns whether the port is enabled, and the TLS settings let it open.

@@ -19,7 +19,7 @@ public final class TlsSettings {
                     Type.SWITCH,
                     "tls.required",
                     "false",
-                    "Requires TLS from all clients: closes the plaintext ports of AMQP, Kafka, ZooKeeper and the gateway, and the ports of Seata and Redis accept only TLS.");
+                    "Requires TLS from all clients: closes the ports that serve only plaintext, and the others accept only TLS.");
 
     public static final Setting ALLOW_PLAINTEXT =
             Setting.of(

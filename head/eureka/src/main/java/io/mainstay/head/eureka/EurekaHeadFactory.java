@@ -6,6 +6,7 @@ import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
@@ -26,6 +27,11 @@ public final class EurekaHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PORT);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.WHILE_CLOSED;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 
@@ -83,6 +84,11 @@ public final class GatewayHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PLAIN, SECURE);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.NONE;
     }
 
     @Override

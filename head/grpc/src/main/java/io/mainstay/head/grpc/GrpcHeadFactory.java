@@ -8,6 +8,7 @@ import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
@@ -43,6 +44,11 @@ public final class GrpcHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PORT, TLS);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.WHILE_CLOSED;
     }
 
     /// The second port is disabled whenever the main port is.

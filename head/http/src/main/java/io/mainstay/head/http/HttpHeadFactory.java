@@ -11,6 +11,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.http.router.AdminContext;
@@ -38,6 +39,11 @@ public final class HttpHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PORT);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.WHILE_CLOSED;
     }
 
     @Override

@@ -4968,10 +4968,11 @@ components:
     AnonymousClient:
       description: The clients with one name on a port that requires no credentials.
       type: object
-      required: [port, name, count]
+      required: [port, protocol, name, count]
       properties:
-        port: { type: string }
-        name: { type: string, description: "A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name." }
+        port: { type: string, description: A key of `openTo`. }
+        protocol: { type: string, description: "The protocol, as in the list of connections." }
+        name: { type: string, description: "For instances their service, prefixed with its namespace and a slash unless the namespace is `default`. For connections the client's name or else its address; for `messaging`, a user name." }
         count: { type: integer, description: Number of instances or connections. }
     ChangedPorts:
       description: The ports that were closed or opened.

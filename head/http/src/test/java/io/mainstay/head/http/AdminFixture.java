@@ -12,6 +12,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.base.NodeBackup;
+import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -178,6 +179,7 @@ public final class AdminFixture implements AutoCloseable {
         services.register(Messaging.class, messaging);
         services.register(BrokerDefinitions.class, definitions);
         services.register(NodeStatus.class, new StubNodeStatus());
+        services.register(NodeHeads.class, new StubHeads());
         services.register(PublishAlarm.class, new SettableAlarm());
         services.register(
                 NodeBackup.class, (to, partial, ended) -> backup.write(to, partial, ended));

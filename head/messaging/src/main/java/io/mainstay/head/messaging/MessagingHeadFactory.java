@@ -5,6 +5,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.tcp.TcpConnection;
@@ -39,6 +40,11 @@ public abstract class MessagingHeadFactory implements HeadFactory {
     @Override
     public boolean isOptInAfterUpgrade() {
         return true;
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.MESSAGING;
     }
 
     /// Listens on all enabled [#ports].

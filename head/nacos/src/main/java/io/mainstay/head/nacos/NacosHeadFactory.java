@@ -3,6 +3,7 @@ package io.mainstay.head.nacos;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.head.base.DerivedPort;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -15,9 +16,7 @@ import io.mainstay.head.nacos.transport.NacosServer;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /// Adds the Nacos listeners to a node.
@@ -56,13 +55,13 @@ public final class NacosHeadFactory implements HeadFactory {
     }
 
     @Override
-    public Map<String, Integer> plaintextPorts(SettingValues values) {
-        Map<String, Integer> ports = new LinkedHashMap<>(HeadFactory.super.plaintextPorts(values));
-        Integer http = ports.get(PORT.id());
-        if (http != null) {
-            ports.put(NacosServer.GRPC_ID, http == 0 ? 0 : http + NacosServer.GRPC_PORT_OFFSET);
-        }
-        return ports;
+    public List<DerivedPort> derivedPorts() {
+        return List.of(
+                new DerivedPort(
+                        NacosServer.GRPC_ID,
+                        PORT,
+                        NacosServer.GRPC_PORT_OFFSET,
+                        "Nacos's gRPC API"));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
@@ -63,6 +64,11 @@ public final class RabbitHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PORT);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.MESSAGING;
     }
 
     /// Registers the services that the admin API needs, even if this port is disabled.

@@ -15,6 +15,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
@@ -67,6 +68,11 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     @Override
     public List<HeadPort> ports() {
         return List.of(PLAIN, TLS);
+    }
+
+    @Override
+    public HeadLogin login() {
+        return HeadLogin.WHILE_CLOSED;
     }
 
     @Override

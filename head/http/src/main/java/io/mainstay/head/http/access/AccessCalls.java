@@ -6,17 +6,13 @@ import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Resource;
+import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.http.router.ResponseType;
-import io.mainstay.messaging.api.ClientConnections.ClientConnection;
-import io.mainstay.messaging.api.Messaging;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.http.HttpMethod;
 
@@ -26,7 +22,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -35,24 +32,23 @@ import java.util.stream.Collectors;
 final class AccessCalls {
 
     private static final int BODY_BYTES = 4 << 10;
-    private static final int MAX_CLIENTS = 1_000;
     private static final String PATH = "/api/v1/access";
 
     private final AccessControl access;
     private final PortAccess ports;
     private final ServiceRegistry registry;
-    private final @Nullable Messaging messaging;
+    private final @Nullable ClusterTraffic traffic;
 
-    /// @param messaging `null` if this node serves no messaging
+    /// @param traffic `null` if this node counts no connections
     AccessCalls(
             AccessControl access,
             PortAccess ports,
             ServiceRegistry registry,
-            @Nullable Messaging messaging) {
+            @Nullable ClusterTraffic traffic) {
         this.access = access;
         this.ports = ports;
         this.registry = registry;
-        this.messaging = messaging;
+        this.traffic = traffic;
     }
 
     List<AdminRoute> routes() {
@@ -72,7 +68,10 @@ final class AccessCalls {
     }
 
     private void show(AdminRequest request) {
+        request.whenDone(findAnonymousClients(request), clients -> show(request, clients));
+    }
 
+    private void show(AdminRequest request, List<AnonymousClientJson> clients) {
         List<String> keptOpen =
                 access.portPolicy().keptOpen().stream()
                         .map(AuthPort::externalName)
@@ -85,7 +84,7 @@ final class AccessCalls {
                         ports.describe(),
                         keptOpen,
                         networkRules(request),
-                        unauthenticatedClients(request)));
+                        clients));
     }
 
     private List<NetworkRuleJson> networkRules(AdminRequest request) {
@@ -95,50 +94,25 @@ final class AccessCalls {
                 .toList();
     }
 
-    /// Lists the clients of ports that do not require credentials. Those ports ignore credentials,
-    /// so some of these clients may already send valid ones.
-    private List<AnonymousClientJson> unauthenticatedClients(AdminRequest request) {
-        Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        for (String namespace : registry.namespaces()) {
-            if (!request.principal().canAccess(namespace)) {
-                continue;
-            }
-            for (ServiceInstancesView service : registry.view(namespace).services().values()) {
-                String name =
-                        namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
-                                ? service.service()
-                                : namespace + "/" + service.service();
-                for (RegisteredInstance instance : service.instances()) {
-                    AuthPort port = portOf(instance);
-                    if (!ports.requiresAuth(port)) {
-                        count(counts, port.externalName(), name);
-                    }
-                }
-            }
+    private CompletableFuture<List<AnonymousClientJson>> findAnonymousClients(
+            AdminRequest request) {
+        Map<String, String> open = ports.openProtocols();
+        if (open.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
         }
-        if (messaging != null && !access.isAuthRequired()) {
-            for (ClientConnection connection : messaging.clients().connections()) {
-                count(counts, PortAccess.MESSAGING, connection.info().user());
-            }
+        AnonymousClients clients = new AnonymousClients(open, request.principal());
+        clients.addInstances(registry);
+        if (traffic == null) {
+            return CompletableFuture.completedFuture(clients.toJson());
         }
-        List<AnonymousClientJson> clients = new ArrayList<>();
-        counts.forEach(
-                (port, names) ->
-                        names.forEach(
-                                (name, count) ->
-                                        clients.add(new AnonymousClientJson(port, name, count))));
-        return clients.size() <= MAX_CLIENTS ? clients : clients.subList(0, MAX_CLIENTS);
-    }
-
-    private static void count(Map<String, Map<String, Integer>> counts, String port, String name) {
-        counts.computeIfAbsent(port, _ -> new TreeMap<>()).merge(name, 1, Integer::sum);
-    }
-
-    /// An instance of a streaming client has a lease holder other than itself.
-    private static AuthPort portOf(RegisteredInstance instance) {
-        return instance.holder().equals(instance.key().instanceId())
-                ? AuthPort.EUREKA
-                : AuthPort.GRPC;
+        String agent = Objects.requireNonNullElse(request.http().getHeader("User-Agent"), "");
+        return traffic.connections("", "")
+                .thenCombine(
+                        traffic.protocols(),
+                        (connections, totals) -> {
+                            clients.addConnections(connections, totals.all(), agent);
+                            return clients.toJson();
+                        });
     }
 
     private void update(AdminRequest request) {

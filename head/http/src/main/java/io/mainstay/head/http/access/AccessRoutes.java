@@ -3,6 +3,7 @@ package io.mainstay.head.http.access;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.configuration.api.Documents;
+import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.PortAccess;
@@ -24,7 +25,11 @@ public final class AccessRoutes {
         PortAccess ports = context.ports();
         List<AdminRoute> routes = new ArrayList<>();
         routes.addAll(
-                new AccessCalls(access, ports, context.get(ServiceRegistry.class), messaging)
+                new AccessCalls(
+                                access,
+                                ports,
+                                context.get(ServiceRegistry.class),
+                                context.find(ClusterTraffic.class))
                         .routes());
         routes.addAll(
                 new UserCalls(access, !context.loopback(), messaging, ports::closedByNewUser)

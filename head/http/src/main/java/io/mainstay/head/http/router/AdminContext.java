@@ -3,7 +3,7 @@ package io.mainstay.head.http.router;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.LoginPolicy;
-import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.NodeHeads;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.platform.Clock;
 
@@ -35,6 +35,6 @@ public record AdminContext(
 
     public PortAccess ports() {
         return new PortAccess(
-                get(AccessControl.class), get(NodeStatus.class), loopback, publicUrl != null);
+                get(AccessControl.class), get(NodeHeads.class), loopback, publicUrl != null);
     }
 }

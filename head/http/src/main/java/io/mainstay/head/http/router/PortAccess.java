@@ -3,9 +3,13 @@ package io.mainstay.head.http.router;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.PortAuthPolicy;
-import io.mainstay.head.base.NodeStatus;
+import io.mainstay.common.Check;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadLogin;
+import io.mainstay.head.base.NodeHeads;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,28 +23,14 @@ public final class PortAccess {
     private static final String USERS = "users";
     private static final String ANY_LOCAL_CLIENT = "everybody on this machine";
 
-    /// Heads that require credentials as soon as any user exists, and cannot be closed by name.
-    private static final List<String> HEADS_CLOSED_BY_USERS =
-            List.of(
-                    "kafka",
-                    "rocketmq",
-                    "rocketmq-grpc",
-                    "dtm",
-                    "dtm-grpc",
-                    "seata",
-                    "nacos",
-                    "redis",
-                    "spring-config",
-                    "apollo");
-
     private final AccessControl access;
-    private final NodeStatus node;
+    private final NodeHeads heads;
     private final boolean loopback;
     private final boolean proxied;
 
-    PortAccess(AccessControl access, NodeStatus node, boolean loopback, boolean proxied) {
+    PortAccess(AccessControl access, NodeHeads heads, boolean loopback, boolean proxied) {
         this.access = access;
-        this.node = node;
+        this.heads = heads;
         this.loopback = loopback;
         this.proxied = proxied;
     }
@@ -79,12 +69,33 @@ public final class PortAccess {
     }
 
     private List<String> listeningHeadsClosedByUsers() {
-        return HEADS_CLOSED_BY_USERS.stream()
-                .filter(
-                        head ->
-                                node.addresses().containsKey(head)
-                                        || node.addresses().containsKey(head + "-tls"))
+        return heads.running().stream()
+                .filter(head -> head.login() == HeadLogin.WITH_FIRST_USER)
+                .map(HeadFactory::name)
                 .toList();
+    }
+
+    /// Returns the protocols whose clients need no credentials now, although they can be required. Each
+    /// maps to its port's name in [#describe].
+    public Map<String, String> openProtocols() {
+        Map<String, String> portByProtocol = new HashMap<>();
+        for (HeadFactory head : heads.all()) {
+            if (isOpen(head)) {
+                String port = head.login() == HeadLogin.MESSAGING ? MESSAGING : head.name();
+                head.protocols().forEach(protocol -> portByProtocol.put(protocol, port));
+            }
+        }
+        return portByProtocol;
+    }
+
+    private boolean isOpen(HeadFactory head) {
+        return switch (head.login()) {
+            case NONE -> false;
+            case WITH_FIRST_USER, MESSAGING -> loopback && !access.isAuthRequired();
+            case WHILE_CLOSED ->
+                    !requiresAuth(
+                            Check.present(AuthPort.of(head.name()), "the head is no AuthPort"));
+        };
     }
 
     /// Returns the open ports that creating a non-CLIENT user would close, for the response to that

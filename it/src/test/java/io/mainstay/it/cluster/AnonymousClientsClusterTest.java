@@ -1,0 +1,36 @@
+package io.mainstay.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.CliRunner;
+import io.mainstay.it.InProcessCli;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+
+@Timeout(600)
+class AnonymousClientsClusterTest {
+
+    @Test
+    void firstUserWarnsAboutTheClientsOfAnotherNode(@TempDir Path home) throws Exception {
+        try (var cluster = TestCluster.embedded(home, 2);
+                Socket redis = new Socket("127.0.0.1", cluster.node(2).redisPort())) {
+            redis.getOutputStream()
+                    .write("CLIENT SETNAME cart\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(redis.getInputStream().readNBytes(5)).asString().isEqualTo("+OK\r\n");
+
+            CliRunner.Result created =
+                    new InProcessCli(Map.of("MAINSTAY_SERVER", cluster.node(1).httpUrl()))
+                            .run("user", "create", "root");
+
+            assertThat(created.exitCode()).as(created.err()).isZero();
+            assertThat(created.err()).contains("will be rejected", "redis: cart (1)");
+        }
+    }
+}
