@@ -1,9 +1,11 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -18,44 +20,35 @@ final class MemberCommandSubmitter {
 
     private static final long MAX_PENDING_BYTES = 1 << 20;
 
-    private final CommandBatcher<MemberOutcome> batcher;
+    private final CommandWriter<MemberOutcome> writer;
 
     MemberCommandSubmitter(RaftGroup meta) {
-        this.batcher =
-                new CommandBatcher<>(
-                        meta,
-                        MachineId.MEMBERS,
-                        MAX_PENDING_BYTES,
-                        new CommandBatcher.FailureReplyFactory<>() {
-                            @Override
-                            public MemberOutcome rejected(ProposalOutcome.Rejected refused) {
-                                return new MemberOutcome.Rejected(
-                                        refused.reason() == ProposalOutcome.Reason.UNAVAILABLE
-                                                ? refused.message()
-                                                        + "; "
-                                                        + ClusterJoiner.RETRY_HINT
-                                                : refused.message());
-                            }
-
-                            @Override
-                            public MemberOutcome unknown(String message) {
-                                return new MemberOutcome.Rejected(
-                                        "The outcome of the membership change is unknown (%s); %s"
-                                                .formatted(message, ClusterJoiner.RETRY_HINT));
-                            }
-                        });
+        this.writer = new CommandWriter<>(meta, MachineId.MEMBERS, MAX_PENDING_BYTES);
     }
 
     /// Proposes a command. The future completes on the apply thread, once this node's view of the
     /// members includes the change.
     CompletableFuture<MemberOutcome> submit(MemberCommand command) {
         CompletableFuture<MemberOutcome> done = new CompletableFuture<>();
-        batcher.submit(
-                MemberCommand.CODEC.levelOf(command),
-                MemberCommand.CODEC.encode(command),
-                true,
-                done::complete);
+        writer.write(
+                EncodedCommand.of(MemberCommand.CODEC, command, true),
+                result -> done.complete(outcomeOf(result)));
         return done;
+    }
+
+    private static MemberOutcome outcomeOf(Result<MemberOutcome> result) {
+        return switch (result) {
+            case Result.Applied(MemberOutcome outcome) -> outcome;
+            case Result.Rejected(var reason, String message) ->
+                    new MemberOutcome.Rejected(
+                            reason == ProposalOutcome.Reason.UNAVAILABLE
+                                    ? message + "; " + ClusterJoiner.RETRY_HINT
+                                    : message);
+            case Result.Unknown(String message) ->
+                    new MemberOutcome.Rejected(
+                            "The outcome of the membership change is unknown (%s); %s"
+                                    .formatted(message, ClusterJoiner.RETRY_HINT));
+        };
     }
 
     /// Turns a rejection into a failed future that carries its reason.

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.Result;
 
 import java.util.List;
 
@@ -22,7 +23,7 @@ public sealed interface ProposalOutcome {
     /// retry may apply it twice, so retry only idempotent commands.
     record Unknown(String message) implements ProposalOutcome {}
 
-    enum Reason implements NumberedEnum {
+    enum Reason implements NumberedEnum, Result.Reason {
         /// Another replica is the leader; the message names it if it is known.
         NOT_LEADER(0),
         /// Too many bytes are pending; retry later.
@@ -43,6 +44,16 @@ public sealed interface ProposalOutcome {
         @Override
         public int number() {
             return number;
+        }
+
+        @Override
+        public Result.Kind kind() {
+            return Result.Kind.UNAVAILABLE;
+        }
+
+        @Override
+        public String code() {
+            return kind().code();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -51,6 +52,19 @@ public final class CommandWriter<R> {
             return;
         }
         batcher.submit(command.level(), command.bytes(), command.freesSpace(), unwrapping(done));
+    }
+
+    /// Like [#write], as the next command of a client that pipelines its requests. The caller applies
+    /// backpressure with [#hasCapacity].
+    public void write(
+            CommandBatcher.Chain chain, EncodedCommand command, Consumer<Result<R>> done) {
+        batcher.submit(
+                chain, command.level(), command.bytes(), command.freesSpace(), unwrapping(done));
+    }
+
+    /// See [CommandBatcher#hasCapacity].
+    public boolean hasCapacity(Runnable onCapacity) {
+        return batcher.hasCapacity(onCapacity);
     }
 
     /// Like [#write], for a decision that this node made as the leader. It is rejected instead of

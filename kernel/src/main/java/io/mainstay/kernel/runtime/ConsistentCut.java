@@ -1,5 +1,6 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;

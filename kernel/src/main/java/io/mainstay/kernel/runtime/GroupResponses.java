@@ -1,5 +1,6 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.ProposalOutcome;
 

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Codec;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;

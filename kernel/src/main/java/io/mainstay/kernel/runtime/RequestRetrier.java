@@ -1,5 +1,6 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.platform.Clock;
 
@@ -64,7 +65,7 @@ final class RequestRetrier {
         }
 
         private void onResult(Result<A> result) {
-            if (result instanceof Result.Rejected<A>(Reason reason, String message)
+            if (result instanceof Result.Rejected<A>(var reason, String message)
                     && reason == Reason.NOT_LEADER) {
                 retry(message);
             } else if (idempotent && result instanceof Result.Unknown<A>(String message)) {

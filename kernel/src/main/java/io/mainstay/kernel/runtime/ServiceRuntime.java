@@ -1,7 +1,9 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.host.RaftGroups;
@@ -28,6 +30,7 @@ public final class ServiceRuntime implements AutoCloseable {
 
     private final Consumer<ReplicaListener> replicaSource;
     private final IntSupplier dataGroups;
+    private final Clock clock;
     private final ServiceTimers timers;
     private final RpcTransport transport;
     private final ReplicaLocator locator;
@@ -54,6 +57,7 @@ public final class ServiceRuntime implements AutoCloseable {
             Clock clock) {
         this.replicaSource = replicaSource;
         this.dataGroups = dataGroups;
+        this.clock = clock;
         this.timers = new ServiceTimers(clock, TICK);
         this.transport = rpc.transport();
         this.largeResponses = new LargeResponses(rpc, clock);
@@ -108,6 +112,13 @@ public final class ServiceRuntime implements AutoCloseable {
         scope.add(timers.every(period, task));
     }
 
+    /// Creates a barrier for a raft group that every node hosts, and runs its timeouts.
+    public ReadBarrier readBarrier(ReadBarrier.WithoutQuorum policy, RaftGroup group) {
+        ReadBarrier barrier = new ReadBarrier(policy, () -> group, clock);
+        every(TICK, barrier::tick);
+        return barrier;
+    }
+
     /// Sends requests to the leaders that the directory knows, without a search.
     public void useDirectory(LeaderDirectory directory) {
         isFinalized = directory::isShared;
@@ -158,7 +169,11 @@ public final class ServiceRuntime implements AutoCloseable {
         return switch (result) {
             case Result.Applied<ByteBuffer>(ByteBuffer reply) -> largeResponses.responseWith(reply);
             case Result.Rejected<ByteBuffer>(var reason, String message) ->
-                    new ServiceResponse.Rejected(reason, message);
+                    new ServiceResponse.Rejected(
+                            reason instanceof ProposalOutcome.Reason own
+                                    ? own
+                                    : ProposalOutcome.Reason.UNAVAILABLE,
+                            message);
             case Result.Unknown<ByteBuffer>(String message) -> new ServiceResponse.Unknown(message);
         };
     }

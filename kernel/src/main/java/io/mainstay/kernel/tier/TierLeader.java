@@ -1,12 +1,12 @@
 package io.mainstay.kernel.tier;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.payload.PayloadReleasedException;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Replica;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.ObjectStore;
 
 import org.jspecify.annotations.Nullable;

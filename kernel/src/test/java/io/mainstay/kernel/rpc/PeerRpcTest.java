@@ -3,6 +3,8 @@ package io.mainstay.kernel.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.codec.Codec;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.platform.sim.SimClock;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Tests three nodes in virtual time.
 class PeerRpcTest {
@@ -148,5 +151,33 @@ class PeerRpcTest {
             }
         }
         assertThat(numbers).hasSizeGreaterThan(10).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void pagedGatherReadsEveryPageAndReportsAMissingNode() {
+        RpcMethod<Integer, Integer> count =
+                new RpcMethod<>(999, RpcMethod.DEFAULT_TIMEOUT_MS, FieldCodec.INT, FieldCodec.INT);
+        for (int node = 1; node <= 3; node++) {
+            // This node has more pages than a stack has frames.
+            int last = node == 1 ? 50_000 : 3;
+            of(node).serve(
+                            count,
+                            (_, after, done) -> done.accept(after + 1 == last ? -1 : after + 1));
+        }
+        nodes.partition(3, 1);
+        CompletableFuture<List<NodePages<Integer>>> all =
+                new PagedGather<>(
+                                of(1),
+                                count,
+                                0,
+                                pages -> pages.getLast() < 0 ? null : pages.getLast())
+                        .from(List.of(3, 2, 1));
+        run(3_000);
+        assertThat(all).isCompleted();
+        assertThat(all.join().get(0).pages()).hasSize(50_000);
+        assertThat(all.join().subList(1, 3))
+                .containsExactly(
+                        new NodePages<>(2, List.of(1, 2, -1), true),
+                        new NodePages<>(3, List.of(), false));
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.Result;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.FormatLevel;

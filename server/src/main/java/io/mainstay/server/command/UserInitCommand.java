@@ -80,7 +80,7 @@ public final class UserInitCommand implements Callable<Integer> {
         NodeConfig config = options.load();
         LoggingSetup.configure(false, "warn");
         String chosen = password.read(name);
-        AdminUserBootstrap.Result result;
+        AdminUserBootstrap.Outcome result;
         try {
             result = AdminUserBootstrap.create(config, name, chosen, reset);
         } catch (CorruptJournalException corrupt) {
@@ -108,7 +108,7 @@ public final class UserInitCommand implements Callable<Integer> {
                         + " an admin with a new password");
     }
 
-    private void printResult(AdminUserBootstrap.Result result, boolean random) {
+    private void printResult(AdminUserBootstrap.Outcome result, boolean random) {
         CommandSpec present = spec;
         if (present == null) {
             return;

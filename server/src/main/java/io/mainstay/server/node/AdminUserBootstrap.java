@@ -1,9 +1,9 @@
 package io.mainstay.server.node;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.cli.user.NewPasswordOptions;
+import io.mainstay.common.Result;
 import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class AdminUserBootstrap {
 
     /// @param users the number of users that exist
     /// @param password the admin's password; empty if users already existed and nothing was changed
-    public record Result(int users, String password) {}
+    public record Outcome(int users, String password) {}
 
     /// Creates the admin. The change is durable on return.
     ///
@@ -34,17 +34,17 @@ public final class AdminUserBootstrap {
     /// @param force proceeds even if users exist; the named user gets the password and becomes an
     ///     admin
     /// @throws IOException with a user-facing message
-    public static Result create(
+    public static Outcome create(
             NodeConfig config, String name, @Nullable String password, boolean force)
             throws IOException {
         try (NodeCore core = NodeCore.open(config)) {
             AccessControl access = core.services().get(AccessControl.class);
             if (access.isAuthRequired() && !force) {
-                return new Result(access.users().size(), "");
+                return new Outcome(access.users().size(), "");
             }
             String chosen = password == null ? access.newPassword() : password;
             create(access, name, chosen);
-            return new Result(access.users().size(), chosen);
+            return new Outcome(access.users().size(), chosen);
         }
     }
 
@@ -63,7 +63,7 @@ public final class AdminUserBootstrap {
     private static void create(AccessControl access, String name, String password)
             throws IOException {
         try {
-            CompletableFuture<AccessOutcome> outcome = new CompletableFuture<>();
+            CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
             access.putUser(name, Role.ADMIN, password, outcome::complete);
             requireSuccess(outcome.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (TimeoutException | ExecutionException e) {
@@ -74,13 +74,13 @@ public final class AdminUserBootstrap {
         }
     }
 
-    private static void requireSuccess(AccessOutcome outcome) throws NodeStartException {
+    private static void requireSuccess(Result<Long> outcome) throws NodeStartException {
         switch (outcome) {
-            case AccessOutcome.Done done -> {}
-            case AccessOutcome.NotFound notFound -> throw new NodeStartException("No such user");
-            case AccessOutcome.Rejected rejected ->
-                    throw new NodeStartException(rejected.message());
-            case AccessOutcome.Unknown unknown ->
+            case Result.Applied<Long> done -> {}
+            case Result.Rejected<Long> missing when missing.kind() == Result.Kind.NOT_FOUND ->
+                    throw new NodeStartException("No such user");
+            case Result.Rejected<Long> rejected -> throw new NodeStartException(rejected.message());
+            case Result.Unknown<Long> unknown ->
                     throw new NodeStartException(
                             "The user may or may not have been created: " + unknown.message());
         }

@@ -11,14 +11,17 @@ import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.head.base.traffic.TrafficPage;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.rpc.PagedGather;
+import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.server.traffic.TrafficRpc.PageRequest;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -87,77 +90,50 @@ public final class ClusterTrafficCollector implements ClusterTraffic {
                     .add("Traffic of other nodes is missing until 'mainstay cluster finalize'.");
         }
         nodes.add(rpc.transport().self());
-        CompletableFuture<Reports<T>> all = CompletableFuture.completedFuture(reports);
-        for (int node : nodes) {
-            NodeReader<T> reader = new NodeReader<>(node, method, first, MAX_ITEMS / nodes.size());
-            all = all.thenCombine(reader.readAll(), reader::addTo);
-        }
-        return all;
+        int maxItems = MAX_ITEMS / nodes.size();
+        PagedGather<PageRequest, TrafficPage<T>> gather =
+                new PagedGather<>(
+                        rpc,
+                        method,
+                        first,
+                        pages -> {
+                            long cursor = pages.getLast().next();
+                            return cursor == 0 || countItems(pages) >= maxItems
+                                    ? null
+                                    : new PageRequest(first.scope(), first.search(), cursor);
+                        });
+        return gather.from(nodes)
+                .thenApply(
+                        all -> {
+                            all.forEach(node -> addTo(reports, node));
+                            return reports;
+                        });
     }
 
-    /// Reads the pages of one node, one at a time.
-    private final class NodeReader<T> {
-        private final int node;
-        private final RpcMethod<PageRequest, TrafficPage<T>> method;
-        private final int maxItems;
-        private final List<T> items = new ArrayList<>();
+    private static <T> int countItems(List<TrafficPage<T>> pages) {
+        return pages.stream().mapToInt(page -> page.items().size()).sum();
+    }
 
-        /// Completes with the reason why items are missing, or with an empty string.
-        private final CompletableFuture<String> done = new CompletableFuture<>();
-
-        private PageRequest next;
-
-        NodeReader(
-                int node,
-                RpcMethod<PageRequest, TrafficPage<T>> method,
-                PageRequest first,
-                int maxItems) {
-            this.node = node;
-            this.method = method;
-            this.next = first;
-            this.maxItems = maxItems;
+    private <T> void addTo(Reports<T> reports, NodePages<TrafficPage<T>> node) {
+        String name =
+                rpc.transport().others().isEmpty()
+                        ? nodeName
+                        : rpc.transport().displayName(node.node());
+        List<T> items = reports.byNode().computeIfAbsent(name, _ -> new ArrayList<>());
+        node.pages().forEach(page -> items.addAll(page.items()));
+        if (problemOf(node) instanceof String problem) {
+            reports.warnings().add("Traffic of %s is incomplete: %s.".formatted(name, problem));
         }
+    }
 
-        /// This node responds synchronously, so its pages are read in a loop instead of recursively.
-        CompletableFuture<String> readAll() {
-            while (!done.isDone()) {
-                CompletableFuture<Optional<TrafficPage<T>>> response = new CompletableFuture<>();
-                rpc.call(node, method, next, response::complete);
-                CompletableFuture<Void> handled = response.thenAccept(this::onPage);
-                if (!handled.isDone()) {
-                    var _ = handled.thenRun(this::readAll);
-                    break;
-                }
-            }
-            return done;
+    private static <T> @Nullable String problemOf(NodePages<TrafficPage<T>> node) {
+        if (!node.isComplete()) {
+            return "the node did not respond";
         }
-
-        private void onPage(Optional<TrafficPage<T>> response) {
-            if (response.isEmpty()) {
-                done.complete("the node did not respond");
-                return;
-            }
-            TrafficPage<T> page = response.get();
-            items.addAll(page.items());
-            next = new PageRequest(next.scope(), next.search(), page.next());
-            if (page.next() == 0) {
-                done.complete(
-                        page.hasOverflowed() ? "the node had more flows than it can count" : "");
-            } else if (items.size() >= maxItems) {
-                done.complete("only its oldest %d entries were read".formatted(items.size()));
-            }
+        TrafficPage<T> last = node.pages().getLast();
+        if (last.next() != 0) {
+            return "only its oldest %d entries were read".formatted(countItems(node.pages()));
         }
-
-        Reports<T> addTo(Reports<T> reports, String problem) {
-            String name =
-                    rpc.transport().others().isEmpty()
-                            ? nodeName
-                            : rpc.transport().displayName(node);
-            reports.byNode().computeIfAbsent(name, _ -> new ArrayList<>()).addAll(items);
-            if (!problem.isEmpty()) {
-                reports.warnings().add("Traffic of %s is incomplete: %s.".formatted(name, problem));
-            }
-            return reports;
-        }
+        return last.hasOverflowed() ? "the node had more flows than it can count" : null;
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentClient;
@@ -12,11 +13,8 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentListener;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome;
-import io.mainstay.configuration.api.DocumentOutcome.Done;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.ListenerReport;
@@ -68,14 +66,14 @@ class DocumentsFromAnyNodeTest {
         return DocumentDraft.of(key, DocumentContent.of(text), DocumentMetadata.NONE);
     }
 
-    private static DocumentOutcome write(NodeCore node, DocumentDraft... drafts) {
+    private static Result<DocumentWrite> write(NodeCore node, DocumentDraft... drafts) {
         return call(done -> documents(node).publishAll(List.of(drafts), false, AUTHOR, done));
     }
 
     private static long publish(NodeCore node, DocumentKey key, String text) {
-        DocumentOutcome outcome = write(node, draft(key, text));
-        assertThat(outcome).isInstanceOf(Done.class);
-        return ((Done) outcome).revision();
+        Result<DocumentWrite> outcome = write(node, draft(key, text));
+        assertThat(outcome).isInstanceOf(Result.Applied.class);
+        return ((Result.Applied<DocumentWrite>) outcome).value().revision();
     }
 
     private static DocumentReader read(NodeCore node) {
@@ -203,11 +201,12 @@ class DocumentsFromAnyNodeTest {
                                         node,
                                         draft(KEY, "a")
                                                 .withGray(GrayRule.beta(List.of("10.0.0.0/8"))))))
-                .extracting(outcome -> ((Rejected) outcome).reason())
-                .containsOnly(Reason.INVALID);
-        DocumentOutcome tooLarge =
+                .extracting(outcome -> ((Result.Rejected<DocumentWrite>) outcome).reason())
+                .containsOnly(Result.Kind.INVALID);
+        Result<DocumentWrite> tooLarge =
                 write(node, draft(KEY, "x".repeat(DocumentLimits.MAX_CONTENT_BYTES + 1)));
-        assertThat(((Rejected) tooLarge).reason()).isEqualTo(Reason.LIMIT);
+        assertThat(((Result.Rejected<DocumentWrite>) tooLarge).reason())
+                .isEqualTo(Result.Kind.LIMIT);
     }
 
     private static void await(Callable<Boolean> condition) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -86,7 +86,7 @@ class HeartbeatsAtAnyNodeTest {
     }
 
     private static void register(NodeCore node, InstanceKey key) throws Exception {
-        CompletableFuture<ChangeOutcome> told = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> told = new CompletableFuture<>();
         InstanceRegistration registration =
                 new InstanceRegistration(
                         key,
@@ -107,7 +107,7 @@ class HeartbeatsAtAnyNodeTest {
                         LEASE,
                         0);
         registry(node).register(registration, ClientOrigin.UNKNOWN, told::complete);
-        assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(ChangeOutcome.Done.class);
+        assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Applied.class);
     }
 
     private void heartbeat(NodeCore at, int from) {

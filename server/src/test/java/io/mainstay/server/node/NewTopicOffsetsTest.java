@@ -3,8 +3,8 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespaces;
@@ -42,7 +42,7 @@ class NewTopicOffsetsTest {
 
                 assertThat(store.currentOffsets(topic.partitionIds()).get())
                         .containsOnlyKeys(topic.partitionIds());
-                assertThat(creation.get()).isInstanceOf(TopicChangeOutcome.Done.class);
+                assertThat(creation.get()).isInstanceOf(Result.Applied.class);
             }
         }
     }

@@ -3,9 +3,9 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -54,9 +54,9 @@ class ThreeNodesTest {
     }
 
     private static void register(NodeCore node, String service) throws Exception {
-        CompletableFuture<ChangeOutcome> told = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> told = new CompletableFuture<>();
         registry(node).register(registration(service), ClientOrigin.UNKNOWN, told::complete);
-        assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(ChangeOutcome.Done.class);
+        assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Applied.class);
         assertThat(registry(node).view("default").service(service)).isNotNull();
     }
 

@@ -1,12 +1,12 @@
 package io.mainstay.transactions.service;
 
+
 import io.mainstay.common.codec.Codec;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.server.golden.GoldenFormat;
-import io.mainstay.transactions.api.JobOutcome;
-import io.mainstay.transactions.api.MessageTopicOutcome;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.command.TableReply;
 
 import java.util.List;
 
@@ -19,8 +19,8 @@ public final class TransactionFormats {
                             "row-locks",
                             RowLocks.LockOutcome.class,
                             FieldCodec.of(RowLocks.LockOutcome.class)),
-                    reply("jobs", JobOutcome.class, JobOutcome.CODEC),
-                    reply("message-topics", MessageTopicOutcome.class, MessageTopicOutcome.CODEC));
+                    reply("jobs", TableReply.class, TableReply.CODEC),
+                    reply("message-topics", TableReply.class, TableReply.CODEC));
 
     private TransactionFormats() {}
 

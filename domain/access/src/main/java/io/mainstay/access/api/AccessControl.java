@@ -1,5 +1,7 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.Result;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
@@ -24,10 +26,10 @@ public interface AccessControl {
 
     /// Makes the ports require credentials. Rejected if there are no users, because no client could
     /// authenticate.
-    void closePorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done);
+    void closePorts(Collection<AuthPort> ports, Consumer<Result<Long>> done);
 
     /// Allows anonymous access on the ports, even after more users are created.
-    void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done);
+    void openPorts(Collection<AuthPort> ports, Consumer<Result<Long>> done);
 
     List<NetworkRule> networkRules();
 
@@ -36,11 +38,11 @@ public interface AccessControl {
 
     /// Adds up to [AccessLimits#MAX_NETWORK_RULES] rules, or replaces those for the same protocol and
     /// network. Their namespaces must exist. Rejected until an upgrade to 0.3.0 is finalized.
-    void putNetworkRules(List<NetworkRule> rules, Consumer<AccessOutcome> done);
+    void putNetworkRules(List<NetworkRule> rules, Consumer<Result<Long>> done);
 
     /// @param networks [normalized][NetworkRule#normalize]; empty to remove all rules of the protocols
     void removeNetworkRules(
-            List<ClientProtocol> protocols, List<String> networks, Consumer<AccessOutcome> done);
+            List<ClientProtocol> protocols, List<String> networks, Consumer<Result<Long>> done);
 
     /// Returns the raft offset of the last change to users, tokens or ports. When it changes,
     /// earlier verification results may be stale.
@@ -69,7 +71,7 @@ public interface AccessControl {
     /// and namespaces. A new user has no namespace restriction, and a user that becomes an ADMIN
     /// loses it. Creating a user other than a CLIENT closes the whole node
     /// ([PortAuthPolicy#closeAll]).
-    void putUser(String name, Role role, String password, Consumer<AccessOutcome> done);
+    void putUser(String name, Role role, String password, Consumer<Result<Long>> done);
 
     /// Creates or changes a user, and restricts it to `namespaces` (empty: unrestricted). An ADMIN
     /// cannot be restricted.
@@ -78,7 +80,7 @@ public interface AccessControl {
             Role role,
             List<String> namespaces,
             String password,
-            Consumer<AccessOutcome> done);
+            Consumer<Result<Long>> done);
 
     /// Like [#putUser(String, Role, List, String, Consumer)], and sets the home in the same change.
     /// See [#changeHome].
@@ -90,11 +92,11 @@ public interface AccessControl {
             List<String> namespaces,
             String home,
             @Nullable String password,
-            Consumer<AccessOutcome> done);
+            Consumer<Result<Long>> done);
 
     /// Sets the user's [home][Principal#home], and creates that namespace if it is missing. Rejected
     /// until an upgrade to 0.3.0 is finalized.
-    void changeHome(String name, String home, Consumer<AccessOutcome> done);
+    void changeHome(String name, String home, Consumer<Result<Long>> done);
 
     /// Returns the sorted names of `default` and of the namespaces that were created. Only these
     /// can have topics, znodes or transactions. The service registry accepts any valid name.
@@ -108,14 +110,14 @@ public interface AccessControl {
 
     /// Creates a namespace if it is missing, and sets the given quotas; the others are unchanged.
     /// [Quota#UNLIMITED] removes a quota. Rejected until an upgrade to 0.3.0 is finalized.
-    void putNamespace(String name, Map<Quota, Long> quotas, Consumer<AccessOutcome> done);
+    void putNamespace(String name, Map<Quota, Long> quotas, Consumer<Result<Long>> done);
 
     /// Removes a namespace and its quotas, unless it is `default` or the home of a user. The caller
     /// checks that it has no data.
-    void removeNamespace(String name, Consumer<AccessOutcome> done);
+    void removeNamespace(String name, Consumer<Result<Long>> done);
 
     /// Changes only the password, so a concurrent role change is not overwritten.
-    void changePassword(String name, String password, Consumer<AccessOutcome> done);
+    void changePassword(String name, String password, Consumer<Result<Long>> done);
 
     /// Returns the user's SCRAM secrets, usually none. A password change regenerates them.
     List<ScramSecret> scramSecrets(String name);
@@ -128,17 +130,17 @@ public interface AccessControl {
             String name,
             String mechanism,
             @Nullable ScramSecret secret,
-            Consumer<AccessOutcome> done);
+            Consumer<Result<Long>> done);
 
     /// Changes only the role. A user that becomes an ADMIN loses its namespace restriction.
-    void changeRole(String name, Role role, Consumer<AccessOutcome> done);
+    void changeRole(String name, Role role, Consumer<Result<Long>> done);
 
     /// Changes role and namespaces atomically, so that the user never has more permissions than
     /// intended.
-    void changeRole(String name, Role role, List<String> namespaces, Consumer<AccessOutcome> done);
+    void changeRole(String name, Role role, List<String> namespaces, Consumer<Result<Long>> done);
 
     /// Restricts the user to `namespaces` (empty: unrestricted). An ADMIN cannot be restricted.
-    void changeNamespaces(String name, List<String> namespaces, Consumer<AccessOutcome> done);
+    void changeNamespaces(String name, List<String> namespaces, Consumer<Result<Long>> done);
 
     /// Creates or changes a user the way RabbitMQ's management API does, with tags instead of a
     /// role. The role is derived from the tags ([UserTags#role]). If the user's current role
@@ -147,20 +149,20 @@ public interface AccessControl {
     ///
     /// @param name see [AccessLimits#isValidRabbitName]
     void putTaggedUser(
-            String name, List<String> tags, UserSecret secret, Consumer<AccessOutcome> done);
+            String name, List<String> tags, UserSecret secret, Consumer<Result<Long>> done);
 
     /// Returns a user's password hash for a definitions export. Only an ADMIN may see it. Empty if
     /// the user does not exist or has no password.
     Optional<UserSecret.Hashed> passwordHash(String name);
 
     /// Removes a user and its tokens. The last admin can be removed only after all other users.
-    void removeUser(String name, Consumer<AccessOutcome> done);
+    void removeUser(String name, Consumer<Result<Long>> done);
 
     /// Stores a token under a label of its user, replacing any token with that label. The token
     /// comes from [#newToken] and cannot be read back.
-    void putToken(String user, String label, String token, Consumer<AccessOutcome> done);
+    void putToken(String user, String label, String token, Consumer<Result<Long>> done);
 
-    void removeToken(String user, String label, Consumer<AccessOutcome> done);
+    void removeToken(String user, String label, Consumer<Result<Long>> done);
 
     /// Generates a secret of 256 random bits.
     String newToken();

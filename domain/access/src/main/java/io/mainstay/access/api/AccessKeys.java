@@ -1,5 +1,7 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.Result;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -19,7 +21,7 @@ public interface AccessKeys {
 
     /// Creates a key or replaces its secret. Rejected if another user has a key with this id, and
     /// until an upgrade to 0.3.0 is finalized.
-    void put(String id, String user, String secret, Consumer<AccessOutcome> done);
+    void put(String id, String user, String secret, Consumer<Result<Long>> done);
 
-    void remove(String id, Consumer<AccessOutcome> done);
+    void remove(String id, Consumer<Result<Long>> done);
 }

@@ -1,5 +1,6 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.real.SystemClock;
 
@@ -34,7 +35,7 @@ public final class AuditLog {
                     "{} by {}: {}",
                     sanitize(action),
                     user.isEmpty() ? "anonymous" : sanitize(user),
-                    sanitize(outcome.toString()));
+                    sanitize(outcome instanceof Result.Applied<?> ? "Done" : outcome.toString()));
         }
     }
 

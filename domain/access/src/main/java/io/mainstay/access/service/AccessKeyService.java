@@ -3,12 +3,12 @@ package io.mainstay.access.service;
 import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AccessKeys;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +44,12 @@ public final class AccessKeyService implements AccessKeys {
     }
 
     @Override
-    public void put(String id, String user, String secret, Consumer<AccessOutcome> done) {
+    public void put(String id, String user, String secret, Consumer<Result<Long>> done) {
         if (secret.length() < AccessKey.MIN_SECRET_LENGTH
                 || secret.length() > AccessLimits.MAX_PASSWORD_LENGTH) {
             done.accept(
-                    new AccessOutcome.Rejected(
-                            AccessOutcome.Reason.INVALID,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "secret must have %d to %d characters"
                                     .formatted(
                                             AccessKey.MIN_SECRET_LENGTH,
@@ -61,7 +61,7 @@ public final class AccessKeyService implements AccessKeys {
     }
 
     @Override
-    public void remove(String id, Consumer<AccessOutcome> done) {
+    public void remove(String id, Consumer<Result<Long>> done) {
         if (AccessService.validateName(id, done)) {
             access.propose(new AccessCommand.RemoveAccessKey(id), done);
         }

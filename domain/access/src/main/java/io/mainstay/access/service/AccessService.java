@@ -2,9 +2,6 @@ package io.mainstay.access.service;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.HashAlgorithm;
@@ -25,12 +22,12 @@ import io.mainstay.access.state.AccessSizes;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
@@ -62,7 +59,7 @@ public final class AccessService implements AccessControl {
 
     private final AccessMachine machine;
     private final RaftGroup meta;
-    private final CommandBatcher<AccessOutcome> commands;
+    private final CommandWriter<Result<Long>> commands;
     private final PasswordHashExecutor hashExecutor;
     private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
 
@@ -74,9 +71,7 @@ public final class AccessService implements AccessControl {
             AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
         this.machine = machine;
         this.meta = meta;
-        this.commands =
-                new CommandBatcher<>(
-                        meta, MachineId.ACCESS, MAX_PENDING_BYTES, new FailureMapper());
+        this.commands = new CommandWriter<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES);
         this.hashExecutor = hashExecutor;
     }
 
@@ -96,12 +91,12 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void closePorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done) {
+    public void closePorts(Collection<AuthPort> ports, Consumer<Result<Long>> done) {
         propose(new AccessCommand.ClosePorts(Set.copyOf(ports)), done);
     }
 
     @Override
-    public void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done) {
+    public void openPorts(Collection<AuthPort> ports, Consumer<Result<Long>> done) {
         propose(new AccessCommand.OpenPorts(Set.copyOf(ports)), done);
     }
 
@@ -116,13 +111,13 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void putNetworkRules(List<NetworkRule> rules, Consumer<AccessOutcome> done) {
+    public void putNetworkRules(List<NetworkRule> rules, Consumer<Result<Long>> done) {
         propose(new AccessCommand.PutNetworkRules(rules), done);
     }
 
     @Override
     public void removeNetworkRules(
-            List<ClientProtocol> protocols, List<String> networks, Consumer<AccessOutcome> done) {
+            List<ClientProtocol> protocols, List<String> networks, Consumer<Result<Long>> done) {
         propose(new AccessCommand.RemoveNetworkRules(protocols, networks), done);
     }
 
@@ -186,7 +181,7 @@ public final class AccessService implements AccessControl {
                                 PasswordHasher.hash(password),
                                 StoredScramSecrets.parse(user.passwordHash()))),
                 outcome -> {
-                    if (!(outcome instanceof AccessOutcome.Done)) {
+                    if (!outcome.isApplied()) {
                         LOG.debug(
                                 "Password hash of user {} was not upgraded: {}",
                                 user.name(),
@@ -233,7 +228,7 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void putUser(String name, Role role, String password, Consumer<AccessOutcome> done) {
+    public void putUser(String name, Role role, String password, Consumer<Result<Long>> done) {
         proposeWithPassword(
                 name, password, done, hash -> new AccessCommand.PutUser(name, role, hash));
     }
@@ -244,7 +239,7 @@ public final class AccessService implements AccessControl {
             Role role,
             List<String> namespaces,
             String password,
-            Consumer<AccessOutcome> done) {
+            Consumer<Result<Long>> done) {
         if (validateNamespaces(namespaces, done)) {
             List<String> sorted = sorted(namespaces);
             proposeWithPassword(
@@ -262,7 +257,7 @@ public final class AccessService implements AccessControl {
             List<String> namespaces,
             String home,
             @Nullable String password,
-            Consumer<AccessOutcome> done) {
+            Consumer<Result<Long>> done) {
         if (validateNamespaces(namespaces, done) && validateNamespaces(List.of(home), done)) {
             List<String> sorted = sorted(namespaces);
             Function<String, AccessCommand> command =
@@ -276,7 +271,7 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void changeHome(String name, String home, Consumer<AccessOutcome> done) {
+    public void changeHome(String name, String home, Consumer<Result<Long>> done) {
         if (validateRabbitName(name, done) && validateNamespaces(List.of(home), done)) {
             propose(new AccessCommand.PutHome(name, home), done);
         }
@@ -305,23 +300,23 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void putNamespace(String name, Map<Quota, Long> quotas, Consumer<AccessOutcome> done) {
+    public void putNamespace(String name, Map<Quota, Long> quotas, Consumer<Result<Long>> done) {
         if (quotas.values().stream().anyMatch(limit -> limit < 0)) {
-            done.accept(new Rejected(Reason.INVALID, "a quota must not be negative"));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, "a quota must not be negative"));
         } else if (validateNamespaces(List.of(name), done)) {
             propose(new AccessCommand.CreateOrUpdateNamespace(name, quotas), done);
         }
     }
 
     @Override
-    public void removeNamespace(String name, Consumer<AccessOutcome> done) {
+    public void removeNamespace(String name, Consumer<Result<Long>> done) {
         if (validateNamespaces(List.of(name), done)) {
             propose(new AccessCommand.RemoveNamespace(name), done);
         }
     }
 
     @Override
-    public void changePassword(String name, String password, Consumer<AccessOutcome> done) {
+    public void changePassword(String name, String password, Consumer<Result<Long>> done) {
         proposeWithPassword(
                 name, password, done, hash -> new AccessCommand.PutPassword(name, hash));
     }
@@ -329,14 +324,14 @@ public final class AccessService implements AccessControl {
     private void proposeWithPassword(
             String name,
             String password,
-            Consumer<AccessOutcome> done,
+            Consumer<Result<Long>> done,
             Function<String, AccessCommand> command) {
         int length = password.length();
         if (length < AccessLimits.MIN_PASSWORD_LENGTH
                 || length > AccessLimits.MAX_PASSWORD_LENGTH) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "password must have %d to %d characters, not %d"
                                     .formatted(
                                             AccessLimits.MIN_PASSWORD_LENGTH,
@@ -368,10 +363,10 @@ public final class AccessService implements AccessControl {
             String name,
             String mechanism,
             @Nullable ScramSecret secret,
-            Consumer<AccessOutcome> done) {
+            Consumer<Result<Long>> done) {
         UserRecord user = machine.view().users().get(name);
         if (user == null) {
-            done.accept(new AccessOutcome.NotFound());
+            done.accept(AccessMachine.NOT_FOUND);
             return;
         }
         String old = user.passwordHash();
@@ -389,7 +384,7 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void changeRole(String name, Role role, Consumer<AccessOutcome> done) {
+    public void changeRole(String name, Role role, Consumer<Result<Long>> done) {
         if (validateRabbitName(name, done)) {
             propose(new AccessCommand.PutUser(name, role, ""), done);
         }
@@ -397,7 +392,7 @@ public final class AccessService implements AccessControl {
 
     @Override
     public void changeRole(
-            String name, Role role, List<String> namespaces, Consumer<AccessOutcome> done) {
+            String name, Role role, List<String> namespaces, Consumer<Result<Long>> done) {
         if (validateRabbitName(name, done) && validateNamespaces(namespaces, done)) {
             propose(new AccessCommand.PutRestrictedUser(name, role, sorted(namespaces), ""), done);
         }
@@ -405,7 +400,7 @@ public final class AccessService implements AccessControl {
 
     @Override
     public void changeNamespaces(
-            String name, List<String> namespaces, Consumer<AccessOutcome> done) {
+            String name, List<String> namespaces, Consumer<Result<Long>> done) {
         if (validateRabbitName(name, done) && validateNamespaces(namespaces, done)) {
             propose(new AccessCommand.PutNamespaces(name, sorted(namespaces)), done);
         }
@@ -416,11 +411,11 @@ public final class AccessService implements AccessControl {
     }
 
     private static boolean validateNamespaces(
-            List<String> namespaces, Consumer<AccessOutcome> done) {
+            List<String> namespaces, Consumer<Result<Long>> done) {
         if (namespaces.size() > AccessLimits.MAX_NAMESPACES_PER_USER) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "a user can be restricted to at most %d namespaces, not %d"
                                     .formatted(
                                             AccessLimits.MAX_NAMESPACES_PER_USER,
@@ -429,14 +424,16 @@ public final class AccessService implements AccessControl {
         }
         boolean valid = namespaces.stream().allMatch(NamespaceName::isValid);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "namespace must have " + NamespaceName.RULE));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID, "namespace must have " + NamespaceName.RULE));
         }
         return valid;
     }
 
     @Override
     public void putTaggedUser(
-            String name, List<String> tags, UserSecret secret, Consumer<AccessOutcome> done) {
+            String name, List<String> tags, UserSecret secret, Consumer<Result<Long>> done) {
         List<String> distinct = tags.stream().distinct().toList();
         if (!validateRabbitName(name, done)) {
             return;
@@ -444,8 +441,8 @@ public final class AccessService implements AccessControl {
         if (distinct.size() > AccessLimits.MAX_TAGS_PER_USER
                 || !distinct.stream().allMatch(AccessLimits::isValidRabbitName)) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "a user can have at most %d tags, each of %s"
                                     .formatted(
                                             AccessLimits.MAX_TAGS_PER_USER,
@@ -458,8 +455,9 @@ public final class AccessService implements AccessControl {
                 HashAlgorithm algorithm = HashAlgorithm.of(algorithmName);
                 if (algorithm == null || !algorithm.matchesFormat(hash)) {
                     done.accept(
-                            new Rejected(
-                                    Reason.INVALID, invalidHashMessage(algorithmName, algorithm)));
+                            new Result.Rejected<>(
+                                    Result.Kind.INVALID,
+                                    invalidHashMessage(algorithmName, algorithm)));
                 } else {
                     putTagged(name, distinct, PasswordHasher.toStored(algorithm, hash), done);
                 }
@@ -467,8 +465,8 @@ public final class AccessService implements AccessControl {
             case UserSecret.Password(String text) -> {
                 if (text.isEmpty() || text.length() > AccessLimits.MAX_PASSWORD_LENGTH) {
                     done.accept(
-                            new Rejected(
-                                    Reason.INVALID,
+                            new Result.Rejected<>(
+                                    Result.Kind.INVALID,
                                     "password must have 1 to %d characters, not %d"
                                             .formatted(
                                                     AccessLimits.MAX_PASSWORD_LENGTH,
@@ -493,7 +491,7 @@ public final class AccessService implements AccessControl {
     }
 
     private void putTagged(
-            String name, List<String> tags, String hash, Consumer<AccessOutcome> done) {
+            String name, List<String> tags, String hash, Consumer<Result<Long>> done) {
         // Large commands came with the same format level as PutVhostUser.
         boolean isConfined = UserTags.isConfinedToVhosts(tags) && meta.acceptsLargeCommands();
         propose(
@@ -503,11 +501,11 @@ public final class AccessService implements AccessControl {
                 done);
     }
 
-    private void submitHashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
+    private void submitHashing(Consumer<Result<Long>> done, Runnable hashAndPropose) {
         if (!hashExecutor.submit(hashAndPropose)) {
             done.accept(
-                    new Rejected(
-                            Reason.UNAVAILABLE,
+                    new Result.Rejected<>(
+                            Result.Kind.UNAVAILABLE,
                             "too many passwords are waiting to be hashed; try again later"));
         }
     }
@@ -519,21 +517,21 @@ public final class AccessService implements AccessControl {
     }
 
     @Override
-    public void removeUser(String name, Consumer<AccessOutcome> done) {
+    public void removeUser(String name, Consumer<Result<Long>> done) {
         if (validateRabbitName(name, done)) {
             propose(new AccessCommand.RemoveUser(name), done);
         }
     }
 
     @Override
-    public void putToken(String user, String label, String token, Consumer<AccessOutcome> done) {
+    public void putToken(String user, String label, String token, Consumer<Result<Long>> done) {
         if (validateRabbitName(user, done) && validateName(label, done)) {
             propose(new AccessCommand.PutToken(user, label, TokenHasher.digest(token)), done);
         }
     }
 
     @Override
-    public void removeToken(String user, String label, Consumer<AccessOutcome> done) {
+    public void removeToken(String user, String label, Consumer<Result<Long>> done) {
         if (validateRabbitName(user, done) && validateName(label, done)) {
             propose(new AccessCommand.RemoveToken(user, label), done);
         }
@@ -549,47 +547,35 @@ public final class AccessService implements AccessControl {
         return Secrets.text(PASSWORD_BYTES);
     }
 
-    static boolean validateName(String name, Consumer<AccessOutcome> done) {
+    static boolean validateName(String name, Consumer<Result<Long>> done) {
         boolean valid = AccessLimits.isValidName(name);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "name must have " + AccessLimits.NAME_RULE));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID, "name must have " + AccessLimits.NAME_RULE));
         }
         return valid;
     }
 
-    static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
+    static boolean validateRabbitName(String name, Consumer<Result<Long>> done) {
         boolean valid = AccessLimits.isValidRabbitName(name);
         if (!valid) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID, "name must have " + AccessLimits.RABBIT_NAME_RULE));
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
+                            "name must have " + AccessLimits.RABBIT_NAME_RULE));
         }
         return valid;
     }
 
-    void propose(AccessCommand command, Consumer<AccessOutcome> done) {
+    void propose(AccessCommand command, Consumer<Result<Long>> done) {
         long growth = AccessSizes.growthOf(command, machine.view());
         if (meta.memory().store(StoreKind.ACCESS).excessWith(growth) instanceof String excess) {
-            done.accept(new Rejected(Reason.LIMIT, excess));
+            done.accept(new Result.Rejected<>(Result.Kind.LIMIT, excess));
             return;
         }
-        commands.submit(
-                AccessCommand.CODEC.levelOf(command),
-                AccessCommand.CODEC.encode(command),
-                command.freesSpace(),
-                done);
-    }
-
-    private static final class FailureMapper implements FailureReplyFactory<AccessOutcome> {
-
-        @Override
-        public AccessOutcome rejected(ProposalOutcome.Rejected refused) {
-            return new Rejected(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
-        }
-
-        @Override
-        public AccessOutcome unknown(String message) {
-            return new AccessOutcome.Unknown(message);
-        }
+        commands.write(
+                EncodedCommand.of(AccessCommand.CODEC, command, command.freesSpace()),
+                result -> done.accept(Result.flatten(result)));
     }
 }

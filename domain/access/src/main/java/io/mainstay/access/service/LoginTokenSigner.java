@@ -8,11 +8,11 @@ import io.mainstay.access.command.SigningKeyCommand;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
 import io.mainstay.access.view.UserRecord;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Secrets;
 
 import java.security.GeneralSecurityException;

@@ -1,12 +1,8 @@
 package io.mainstay.access.state;
 
+import io.mainstay.access.api.AccessConflict;
 import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.AccessOutcome.Done;
-import io.mainstay.access.api.AccessOutcome.NotFound;
-import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
@@ -38,6 +34,7 @@ import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -59,7 +56,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// without users no port is closed; every home other than `default` is a stored namespace.
 ///
 /// Confined to the apply thread of `meta`, except [#view], which any thread may call.
-public final class AccessMachine implements StateMachine<AccessCommand, AccessOutcome> {
+public final class AccessMachine implements StateMachine<AccessCommand, Result<Long>> {
+
+    public static final Result<Long> NOT_FOUND =
+            new Result.Rejected<>(Result.Kind.NOT_FOUND, "user, token or access key not found");
 
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
     private final TreeMap<String, Map<Quota, Long>> storedNamespaces = new TreeMap<>();
@@ -94,8 +94,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     }
 
     @Override
-    public Applied<AccessOutcome> apply(long offset, long timeMs, AccessCommand command) {
-        AccessOutcome outcome =
+    public Applied<Result<Long>> apply(long offset, long timeMs, AccessCommand command) {
+        Result<Long> outcome =
                 switch (command) {
                     case PutUser put ->
                             putUser(offset, timeMs, put, namespacesAfter(put.name(), put.role()));
@@ -108,13 +108,13 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                     case PutPassword put -> putPassword(offset, timeMs, put);
                     case PutTaggedUser put -> {
                         boolean isNew = !users.containsKey(put.name());
-                        AccessOutcome result =
+                        Result<Long> result =
                                 putTagged(
                                         offset,
                                         timeMs,
                                         new PutMessagingUser(
                                                 put.name(), put.tags(), put.passwordHash()));
-                        if (isNew && result instanceof Done) {
+                        if (isNew && result.isApplied()) {
                             ports = ports.closeAll();
                         }
                         yield result;
@@ -129,8 +129,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                                     Role.CLIENT);
                     case ClosePorts close ->
                             users.isEmpty()
-                                    ? new Rejected(
-                                            Reason.INVALID,
+                                    ? new Result.Rejected<>(
+                                            Result.Kind.INVALID,
                                             "cannot require credentials while there are no users; create a user first")
                                     : putPorts(offset, ports.close(close.ports()));
                     case PutNetworkRules put -> putRules(offset, put.rules());
@@ -143,13 +143,13 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                     case PutAccessKey put -> putAccessKey(offset, timeMs, put);
                     case RemoveAccessKey remove ->
                             accessKeys.remove(remove.id()) == null
-                                    ? new NotFound()
+                                    ? NOT_FOUND
                                     : recordChange(offset);
                 };
         return Applied.of(outcome);
     }
 
-    private AccessOutcome putRestrictedUser(long offset, long timeMs, PutRestrictedUser put) {
+    private Result<Long> putRestrictedUser(long offset, long timeMs, PutRestrictedUser put) {
         return put.role() == Role.ADMIN && !put.namespaces().isEmpty()
                 ? rejectRestrictedAdmin(put.name())
                 : putUser(
@@ -159,25 +159,25 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         put.namespaces());
     }
 
-    private AccessOutcome putUserWithHome(long offset, long timeMs, PutUserWithHome put) {
+    private Result<Long> putUserWithHome(long offset, long timeMs, PutUserWithHome put) {
         if (!hasRoomFor(put.home())) {
             return rejectNamespaceLimit();
         }
-        AccessOutcome result =
+        Result<Long> result =
                 putRestrictedUser(
                         offset,
                         timeMs,
                         new PutRestrictedUser(
                                 put.name(), put.role(), put.namespaces(), put.passwordHash()));
-        return result instanceof Done
+        return result.isApplied()
                 ? putHome(offset, timeMs, new PutHome(put.name(), put.home()))
                 : result;
     }
 
-    private AccessOutcome putHome(long offset, long timeMs, PutHome put) {
+    private Result<Long> putHome(long offset, long timeMs, PutHome put) {
         UserRecord old = users.get(put.name());
         if (old == null) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         if (!hasRoomFor(put.home())) {
             return rejectNamespaceLimit();
@@ -189,7 +189,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putNamespace(long offset, CreateOrUpdateNamespace put) {
+    private Result<Long> putNamespace(long offset, CreateOrUpdateNamespace put) {
         if (!hasRoomFor(put.name())) {
             return rejectNamespaceLimit();
         }
@@ -201,24 +201,26 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome removeNamespace(long offset, String name) {
+    private Result<Long> removeNamespace(long offset, String name) {
         if (name.equals(NamespaceName.DEFAULT)) {
-            return new Rejected(Reason.INVALID, "namespace 'default' cannot be deleted");
+            return new Result.Rejected<>(
+                    Result.Kind.INVALID, "namespace 'default' cannot be deleted");
         }
         for (UserRecord user : users.values()) {
             if (user.home().equals(name)) {
-                return new Rejected(
-                        Reason.IN_USE,
+                return new Result.Rejected<>(
+                        AccessConflict.IN_USE,
                         "namespace '" + name + "' is the home of user '" + user.name() + "'");
             }
         }
         for (NetworkRule rule : rules.all()) {
             if (rule.namespace().equals(name)) {
-                return new Rejected(
-                        Reason.IN_USE, "a network rule uses the namespace: " + rule.describe());
+                return new Result.Rejected<>(
+                        AccessConflict.IN_USE,
+                        "a network rule uses the namespace: " + rule.describe());
             }
         }
-        return storedNamespaces.remove(name) == null ? new NotFound() : recordChange(offset);
+        return storedNamespaces.remove(name) == null ? NOT_FOUND : recordChange(offset);
     }
 
     private boolean hasRoomFor(String namespace) {
@@ -227,32 +229,33 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 || namespace.equals(NamespaceName.DEFAULT);
     }
 
-    private static Rejected rejectNamespaceLimit() {
-        return new Rejected(
-                Reason.LIMIT,
+    private static Result.Rejected<Long> rejectNamespaceLimit() {
+        return new Result.Rejected<>(
+                Result.Kind.LIMIT,
                 "the limit of " + AccessLimits.MAX_NAMESPACES + " namespaces is reached");
     }
 
-    private AccessOutcome putRules(long offset, List<NetworkRule> added) {
+    private Result<Long> putRules(long offset, List<NetworkRule> added) {
         for (NetworkRule rule : added) {
             if (rule.role() == Role.ADMIN) {
-                return new Rejected(Reason.INVALID, "the role ADMIN always needs credentials");
+                return new Result.Rejected<>(
+                        Result.Kind.INVALID, "the role ADMIN always needs credentials");
             }
             if (!rule.namespace().equals(NamespaceName.DEFAULT)
                     && !storedNamespaces.containsKey(rule.namespace())) {
-                return new Rejected(
-                        Reason.INVALID, "namespace '" + rule.namespace() + "' does not exist");
+                return new Result.Rejected<>(
+                        Result.Kind.INVALID, "namespace '" + rule.namespace() + "' does not exist");
             }
         }
         NetworkRules next;
         try {
             next = rules.with(added);
         } catch (IllegalArgumentException invalid) {
-            return new Rejected(Reason.INVALID, String.valueOf(invalid.getMessage()));
+            return new Result.Rejected<>(Result.Kind.INVALID, String.valueOf(invalid.getMessage()));
         }
         if (next.all().size() > AccessLimits.MAX_NETWORK_RULES) {
-            return new Rejected(
-                    Reason.LIMIT,
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
                     "the limit of " + AccessLimits.MAX_NETWORK_RULES + " network rules is reached");
         }
         rules = next;
@@ -260,11 +263,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     }
 
     /// A mistyped network is an error, because its rule would stay.
-    private AccessOutcome removeRules(long offset, RemoveNetworkRules remove) {
+    private Result<Long> removeRules(long offset, RemoveNetworkRules remove) {
         for (String network : remove.networks()) {
             if (rules.without(remove.protocols(), List.of(network)).equals(rules)) {
-                return new Rejected(
-                        Reason.INVALID,
+                return new Result.Rejected<>(
+                        Result.Kind.INVALID,
                         "there is no rule for the network " + network + " on these listeners");
             }
         }
@@ -272,7 +275,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putPorts(long offset, PortAuthPolicy newPorts) {
+    private Result<Long> putPorts(long offset, PortAuthPolicy newPorts) {
         ports = newPorts;
         return recordChange(offset);
     }
@@ -284,17 +287,17 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return old == null || role == Role.ADMIN ? List.of() : old.namespaces();
     }
 
-    private static Rejected rejectRestrictedAdmin(String name) {
-        return new Rejected(
-                Reason.INVALID,
+    private static Result.Rejected<Long> rejectRestrictedAdmin(String name) {
+        return new Result.Rejected<>(
+                Result.Kind.INVALID,
                 name
                         + " cannot be restricted to namespaces: an ADMIN always has access to every namespace");
     }
 
-    private AccessOutcome putNamespaces(long offset, long timeMs, PutNamespaces put) {
+    private Result<Long> putNamespaces(long offset, long timeMs, PutNamespaces put) {
         UserRecord old = users.get(put.name());
         if (old == null) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         if (old.role() == Role.ADMIN && !put.namespaces().isEmpty()) {
             return rejectRestrictedAdmin(put.name());
@@ -315,29 +318,31 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     }
 
     /// Creates or updates a user. A role change drops the user's explicit tags.
-    private AccessOutcome putUser(long offset, long timeMs, PutUser put, List<String> namespaces) {
+    private Result<Long> putUser(long offset, long timeMs, PutUser put, List<String> namespaces) {
         UserRecord old = users.get(put.name());
         List<String> tags =
                 old == null || old.role() != put.role() ? List.<String>of() : old.tags();
-        AccessOutcome result = putUser(offset, timeMs, put, namespaces, tags);
-        if (old == null && put.role() != Role.CLIENT && result instanceof Done) {
+        Result<Long> result = putUser(offset, timeMs, put, namespaces, tags);
+        if (old == null && put.role() != Role.CLIENT && result.isApplied()) {
             ports = ports.closeAll();
         }
         return result;
     }
 
-    private AccessOutcome putUser(
+    private Result<Long> putUser(
             long offset, long timeMs, PutUser put, List<String> namespaces, List<String> tags) {
         UserRecord old = users.get(put.name());
         if (old == null && put.passwordHash().isEmpty()) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         if (old == null && users.size() >= AccessLimits.MAX_USERS) {
-            return new Rejected(Reason.LIMIT, "the limit of " + users.size() + " users is reached");
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT, "the limit of " + users.size() + " users is reached");
         }
         if (put.role() != Role.ADMIN && !hasOtherAdmin(put.name())) {
-            return new Rejected(
-                    Reason.LAST_ADMIN, "at least one user must be an admin; create an admin first");
+            return new Result.Rejected<>(
+                    AccessConflict.LAST_ADMIN,
+                    "at least one user must be an admin; create an admin first");
         }
         String hash = put.passwordHash();
         users.put(
@@ -366,12 +371,12 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putTagged(long offset, long timeMs, PutMessagingUser put) {
+    private Result<Long> putTagged(long offset, long timeMs, PutMessagingUser put) {
         return putTagged(offset, timeMs, put, UserTags.role(put.tags()));
     }
 
     /// A user whose role already maps to these tags keeps its role and namespaces.
-    private AccessOutcome putTagged(long offset, long timeMs, PutMessagingUser put, Role newRole) {
+    private Result<Long> putTagged(long offset, long timeMs, PutMessagingUser put, Role newRole) {
         UserRecord old = users.get(put.name());
         Role role = newRole;
         List<String> namespaces = List.of();
@@ -389,10 +394,10 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 tags);
     }
 
-    private AccessOutcome upgradeHash(long offset, UpgradeHash upgrade) {
+    private Result<Long> upgradeHash(long offset, UpgradeHash upgrade) {
         UserRecord old = users.get(upgrade.name());
         if (old == null || !old.passwordHash().equals(upgrade.oldHash())) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         users.put(
                 upgrade.name(),
@@ -409,10 +414,10 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putPassword(long offset, long timeMs, PutPassword put) {
+    private Result<Long> putPassword(long offset, long timeMs, PutPassword put) {
         UserRecord old = users.get(put.name());
         if (old == null) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         users.put(
                 put.name(),
@@ -429,14 +434,14 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome removeUser(long offset, RemoveUser remove) {
+    private Result<Long> removeUser(long offset, RemoveUser remove) {
         UserRecord old = users.get(remove.name());
         if (old == null) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         if (users.size() > 1 && !hasOtherAdmin(remove.name())) {
-            return new Rejected(
-                    Reason.LAST_ADMIN,
+            return new Result.Rejected<>(
+                    AccessConflict.LAST_ADMIN,
                     remove.name()
                             + " is the last admin and cannot be removed while other users exist");
         }
@@ -448,26 +453,26 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putToken(long offset, PutToken put) {
+    private Result<Long> putToken(long offset, PutToken put) {
         UserRecord user = users.get(put.user());
         if (user == null) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         SortedMap<String, String> tokens = new TreeMap<>(user.tokens());
         tokens.put(put.label(), put.digest());
         if (tokens.size() > AccessLimits.MAX_TOKENS_PER_USER) {
-            return new Rejected(
-                    Reason.LIMIT,
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
                     put.user() + " has reached the limit of " + user.tokens().size() + " tokens");
         }
         users.put(put.user(), user.withTokens(tokens));
         return recordChange(offset);
     }
 
-    private AccessOutcome removeToken(long offset, RemoveToken remove) {
+    private Result<Long> removeToken(long offset, RemoveToken remove) {
         UserRecord user = users.get(remove.user());
         if (user == null || !user.tokens().containsKey(remove.label())) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         SortedMap<String, String> tokens = new TreeMap<>(user.tokens());
         tokens.remove(remove.label());
@@ -475,19 +480,20 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    private AccessOutcome putAccessKey(long offset, long timeMs, PutAccessKey put) {
+    private Result<Long> putAccessKey(long offset, long timeMs, PutAccessKey put) {
         if (!users.containsKey(put.user())) {
-            return new NotFound();
+            return NOT_FOUND;
         }
         AccessKey old = accessKeys.get(put.id());
         if (old != null && !old.user().equals(put.user())) {
-            return new Rejected(
-                    Reason.IN_USE,
+            return new Result.Rejected<>(
+                    AccessConflict.IN_USE,
                     "access key '" + put.id() + "' belongs to user '" + old.user() + "'");
         }
         if (old == null && accessKeys.size() >= AccessKey.MAX_KEYS) {
-            return new Rejected(
-                    Reason.LIMIT, "the limit of " + AccessKey.MAX_KEYS + " access keys is reached");
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
+                    "the limit of " + AccessKey.MAX_KEYS + " access keys is reached");
         }
         accessKeys.put(put.id(), new AccessKey(put.id(), put.user(), put.secret(), timeMs));
         return recordChange(offset);
@@ -498,10 +504,10 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 .anyMatch(user -> user.role() == Role.ADMIN && !user.name().equals(name));
     }
 
-    private AccessOutcome recordChange(long offset) {
+    private Result<Long> recordChange(long offset) {
         revision = offset;
         changed = true;
-        return new Done(offset);
+        return new Result.Applied<>(offset);
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.mainstay.access.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.SigningKeyMachine;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -70,7 +70,7 @@ class AccessServiceTest {
         return response.get(60, TimeUnit.SECONDS);
     }
 
-    private AccessOutcome put(String name, Role role, String password) throws Exception {
+    private Result<Long> put(String name, Role role, String password) throws Exception {
         return awaitResult(done -> access.putUser(name, role, password, done));
     }
 
@@ -81,8 +81,7 @@ class AccessServiceTest {
     @Test
     void passwordIsHashedOnceAndCachedUntilChanged() throws Exception {
         assertThat(access.isAuthRequired()).isFalse();
-        assertThat(put("root", Role.ADMIN, "first password"))
-                .isInstanceOf(AccessOutcome.Done.class);
+        assertThat(put("root", Role.ADMIN, "first password")).isInstanceOf(Result.Applied.class);
         assertThat(access.isAuthRequired()).isTrue();
         assertThat(access.checkCachedPassword("root", "first password"))
                 .isInstanceOf(VerificationResult.NotCached.class);
@@ -112,23 +111,23 @@ class AccessServiceTest {
         put("root", Role.ADMIN, "first password");
         String token = access.newToken();
         assertThat(
-                        AccessServiceTest.<AccessOutcome>awaitResult(
+                        AccessServiceTest.<Result<Long>>awaitResult(
                                 d -> access.putToken("root", "ci", token, d)))
-                .isInstanceOf(AccessOutcome.Done.class);
+                .isInstanceOf(Result.Applied.class);
         close();
         open();
         assertThat(access.checkToken(token)).isInstanceOf(VerificationResult.Granted.class);
         assertThat(access.checkToken(token + "x")).isInstanceOf(VerificationResult.Denied.class);
         assertThat(check("root", "first password")).isInstanceOf(VerificationResult.Granted.class);
         assertThat(access.user("root").orElseThrow().tokens()).containsExactly("ci");
-        AccessServiceTest.<AccessOutcome>awaitResult(d -> access.removeToken("root", "ci", d));
+        AccessServiceTest.<Result<Long>>awaitResult(d -> access.removeToken("root", "ci", d));
         assertThat(access.checkToken(token)).isInstanceOf(VerificationResult.Denied.class);
     }
 
     @Test
     void namespacesAreSortedLimitedValidatedAndSurviveRestart() throws Exception {
         put("root", Role.ADMIN, "first password");
-        AccessOutcome made =
+        Result<Long> made =
                 awaitResult(
                         done ->
                                 access.putUser(
@@ -137,7 +136,7 @@ class AccessServiceTest {
                                         List.of("team-b", "team-a", "team-b"),
                                         "shop password",
                                         done));
-        assertThat(made).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(made).isInstanceOf(Result.Applied.class);
         close();
         open();
         assertThat(check("shop", "shop password"))
@@ -149,20 +148,20 @@ class AccessServiceTest {
                                         List.of("team-a", "team-b"),
                                         List.of(),
                                         access.user("shop").orElseThrow().createdMs())));
-        assertThat(restrict("shop", List.of("../x"))).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(restrict("shop", List.of("../x"))).isInstanceOf(Result.Rejected.class);
         assertThat(restrict("shop", IntStream.range(0, 33).mapToObj(i -> "n" + i).toList()))
                 .isInstanceOfSatisfying(
-                        AccessOutcome.Rejected.class,
+                        Result.Rejected.class,
                         refused -> assertThat(refused.message()).contains("at most 32", "not 33"));
-        assertThat(restrict("shop", List.of())).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(restrict("shop", List.of())).isInstanceOf(Result.Applied.class);
         assertThat(access.user("shop").orElseThrow().namespaces()).isEmpty();
     }
 
-    private AccessOutcome restrict(String name, List<String> namespaces) throws Exception {
+    private Result<Long> restrict(String name, List<String> namespaces) throws Exception {
         return awaitResult(done -> access.changeNamespaces(name, namespaces, done));
     }
 
-    private AccessOutcome tagged(String name, List<String> tags, UserSecret secret)
+    private Result<Long> tagged(String name, List<String> tags, UserSecret secret)
             throws Exception {
         return awaitResult(done -> access.putTaggedUser(name, tags, secret, done));
     }
@@ -182,7 +181,7 @@ class AccessServiceTest {
                                 "rabbit_password_hashing_md5", "AQIDBH/JkOf0oGZ5yhQgSBXkHS0="));
         for (UserSecret.Hashed hash : hashes) {
             assertThat(tagged("a user of old", List.of("administrator"), hash))
-                    .isInstanceOf(AccessOutcome.Done.class);
+                    .isInstanceOf(Result.Applied.class);
             assertThat(access.passwordHash("a user of old")).contains(hash);
             assertThat(check("a user of old", "Guest"))
                     .isInstanceOf(VerificationResult.Denied.class);
@@ -238,17 +237,16 @@ class AccessServiceTest {
                                 "mainstay_argon2id",
                                 "$argon2id$v=19$m=99999999,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$"
                                         + "A".repeat(43)))) {
-            assertThat(tagged("bad", List.of(), bad)).isInstanceOf(AccessOutcome.Rejected.class);
+            assertThat(tagged("bad", List.of(), bad)).isInstanceOf(Result.Rejected.class);
         }
         assertThat(tagged("tab\t", List.of(), new UserSecret.None()))
-                .isInstanceOf(AccessOutcome.Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
     }
 
     @Test
     void invalidNamesAndShortPasswordsAreRejected() throws Exception {
-        assertThat(put("a:b", Role.ADMIN, "long enough"))
-                .isInstanceOf(AccessOutcome.Rejected.class);
-        assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(put("a:b", Role.ADMIN, "long enough")).isInstanceOf(Result.Rejected.class);
+        assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(Result.Rejected.class);
         assertThat(access.checkCachedPassword("a\nb", "x"))
                 .isInstanceOf(VerificationResult.Denied.class);
     }

@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.mainstay.access.api.AccessConflict;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.AccessOutcome.Done;
-import io.mainstay.access.api.AccessOutcome.NotFound;
-import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
@@ -38,6 +34,7 @@ import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.access.command.AccessFieldWriter;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.runtime.EncodedCommand;
 
@@ -58,13 +55,13 @@ class AccessMachineTest {
 
     private long offset;
 
-    private AccessOutcome apply(AccessMachine machine, AccessCommand command) {
+    private Result<Long> apply(AccessMachine machine, AccessCommand command) {
         offset++;
         AccessCommand read =
                 machine.decode(
                         AccessCommand.CODEC.levelOf(command), AccessCommand.CODEC.encode(command));
         assertThat(read).isEqualTo(command);
-        AccessOutcome outcome = machine.apply(offset, offset * 10, read).reply();
+        Result<Long> outcome = machine.apply(offset, offset * 10, read).reply();
         machine.publish(offset);
         return outcome;
     }
@@ -88,10 +85,10 @@ class AccessMachineTest {
         apply(machine, new PutUser("shop", Role.OPERATOR, ""));
         apply(machine, new PutNamespaces("shop", List.of("a", "b")));
         assertThat(machine.view().users().get("shop").principal().home()).isEqualTo("a");
-        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Rejected.class);
+        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Result.Rejected.class);
 
         apply(machine, new PutHome("shop", "default"));
-        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Done.class);
+        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Result.Applied.class);
         assertThat(machine.view().namespaces()).isEmpty();
     }
 
@@ -147,14 +144,17 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new PutUser("app", Role.SERVICE, "h")))
                 .isInstanceOfSatisfying(
-                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
-        assertThat(apply(machine, new PutUser("root", Role.ADMIN, "h"))).isInstanceOf(Done.class);
-        assertThat(apply(machine, new PutUser("app", Role.SERVICE, "h"))).isInstanceOf(Done.class);
+                        Result.Rejected.class,
+                        r -> assertThat(r.reason()).isEqualTo(AccessConflict.LAST_ADMIN));
+        assertThat(apply(machine, new PutUser("root", Role.ADMIN, "h")))
+                .isInstanceOf(Result.Applied.class);
+        assertThat(apply(machine, new PutUser("app", Role.SERVICE, "h")))
+                .isInstanceOf(Result.Applied.class);
         assertThat(apply(machine, new PutUser("root", Role.VIEWER, "")))
-                .isInstanceOf(Rejected.class);
-        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Rejected.class);
-        assertThat(apply(machine, new RemoveUser("app"))).isInstanceOf(Done.class);
-        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Done.class);
+                .isInstanceOf(Result.Rejected.class);
+        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Result.Rejected.class);
+        assertThat(apply(machine, new RemoveUser("app"))).isInstanceOf(Result.Applied.class);
+        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Result.Applied.class);
         assertThat(machine.view().users()).isEmpty();
     }
 
@@ -164,7 +164,8 @@ class AccessMachineTest {
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         apply(machine, new PutUser("ann", Role.VIEWER, "hash"));
         apply(machine, new PutToken("ann", "ci", "d1"));
-        assertThat(apply(machine, new PutUser("ann", Role.OPERATOR, ""))).isInstanceOf(Done.class);
+        assertThat(apply(machine, new PutUser("ann", Role.OPERATOR, "")))
+                .isInstanceOf(Result.Applied.class);
         assertThat(machine.view().users().get("ann"))
                 .isNotNull()
                 .extracting(UserRecord::passwordHash)
@@ -172,7 +173,7 @@ class AccessMachineTest {
         assertThat(machine.view().tokens())
                 .containsEntry("d1", principal(machine, "ann", Role.OPERATOR, List.of()));
         assertThat(apply(machine, new PutUser("bob", Role.VIEWER, "")))
-                .isInstanceOf(NotFound.class);
+                .isEqualTo(AccessMachine.NOT_FOUND);
         apply(machine, new RemoveUser("ann"));
         assertThat(machine.view().tokens()).isEmpty();
     }
@@ -182,11 +183,12 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         apply(machine, new PutUser("ann", Role.VIEWER, "hash"));
-        assertThat(apply(machine, new PutPassword("ann", "other"))).isInstanceOf(Done.class);
+        assertThat(apply(machine, new PutPassword("ann", "other")))
+                .isInstanceOf(Result.Applied.class);
         assertThat(machine.view().users().get("ann"))
                 .extracting(UserRecord::role, UserRecord::passwordHash)
                 .containsExactly(Role.VIEWER, "other");
-        assertThat(apply(machine, new PutPassword("bob", "x"))).isInstanceOf(NotFound.class);
+        assertThat(apply(machine, new PutPassword("bob", "x"))).isEqualTo(AccessMachine.NOT_FOUND);
     }
 
     @Test
@@ -195,12 +197,14 @@ class AccessMachineTest {
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         for (int i = 0; i < AccessLimits.MAX_TOKENS_PER_USER; i++) {
             assertThat(apply(machine, new PutToken("root", "t" + i, "d" + i)))
-                    .isInstanceOf(Done.class);
+                    .isInstanceOf(Result.Applied.class);
         }
         assertThat(apply(machine, new PutToken("root", "more", "d")))
                 .isInstanceOfSatisfying(
-                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LIMIT));
-        assertThat(apply(machine, new PutToken("root", "t0", "new"))).isInstanceOf(Done.class);
+                        Result.Rejected.class,
+                        r -> assertThat(r.reason()).isEqualTo(Result.Kind.LIMIT));
+        assertThat(apply(machine, new PutToken("root", "t0", "new")))
+                .isInstanceOf(Result.Applied.class);
     }
 
     @Test
@@ -217,7 +221,7 @@ class AccessMachineTest {
             for (int i = 0; i < 50; i++) {
                 AccessCommand command = randomCommand(random);
                 long before = offset;
-                AccessOutcome outcome = apply(first, command);
+                Result<Long> outcome = apply(first, command);
                 offset = before;
                 assertThat(apply(second, command)).isEqualTo(outcome);
             }
@@ -282,18 +286,18 @@ class AccessMachineTest {
                                 machine,
                                 new PutRestrictedUser(
                                         "shop", Role.SERVICE, List.of("a", "b"), "h")))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
         apply(machine, new PutToken("shop", "ci", "d1"));
         apply(machine, new PutUser("shop", Role.OPERATOR, "other"));
         apply(machine, new PutPassword("shop", "third"));
         assertThat(machine.view().tokens())
                 .containsEntry("d1", principal(machine, "shop", Role.OPERATOR, List.of("a", "b")));
         assertThat(apply(machine, new PutNamespaces("shop", List.of("c"))))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
         assertThat(machine.view().tokens())
                 .containsEntry("d1", principal(machine, "shop", Role.OPERATOR, List.of("c")));
         assertThat(apply(machine, new PutNamespaces("nobody", List.of())))
-                .isInstanceOf(NotFound.class);
+                .isEqualTo(AccessMachine.NOT_FOUND);
         apply(machine, new PutUser("shop", Role.ADMIN, ""));
         assertThat(machine.view().tokens())
                 .containsEntry("d1", principal(machine, "shop", Role.ADMIN, List.of()));
@@ -304,11 +308,13 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new PutRestrictedUser("root", Role.ADMIN, List.of("a"), "h")))
                 .isInstanceOfSatisfying(
-                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
+                        Result.Rejected.class,
+                        r -> assertThat(r.reason()).isEqualTo(Result.Kind.INVALID));
         apply(machine, new PutRestrictedUser("root", Role.ADMIN, List.of(), "h"));
         assertThat(apply(machine, new PutNamespaces("root", List.of("a"))))
-                .isInstanceOf(Rejected.class);
-        assertThat(apply(machine, new PutNamespaces("root", List.of()))).isInstanceOf(Done.class);
+                .isInstanceOf(Result.Rejected.class);
+        assertThat(apply(machine, new PutNamespaces("root", List.of())))
+                .isInstanceOf(Result.Applied.class);
     }
 
     @Test
@@ -316,7 +322,8 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new PutTaggedUser("app", List.of(), "h")))
                 .isInstanceOfSatisfying(
-                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
+                        Result.Rejected.class,
+                        r -> assertThat(r.reason()).isEqualTo(AccessConflict.LAST_ADMIN));
         apply(machine, new PutTaggedUser("root", List.of("administrator", "own"), "h"));
         apply(machine, new PutTaggedUser("mon", List.of("monitoring"), "h"));
         apply(machine, new PutTaggedUser("app", List.of(), "h"));
@@ -327,7 +334,7 @@ class AccessMachineTest {
                         tuple("mon", Role.VIEWER, List.of()),
                         tuple("root", Role.ADMIN, List.of("administrator", "own")));
         assertThat(apply(machine, new PutTaggedUser("root", List.of("own"), "h")))
-                .isInstanceOf(Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         apply(machine, new PutUser("app", Role.ADMIN, ""));
         apply(machine, new PutUser("root", Role.VIEWER, ""));
         assertThat(machine.view().users().get("root"))
@@ -357,9 +364,9 @@ class AccessMachineTest {
         apply(machine, new PutTaggedUser("root", List.of("administrator"), "old"));
         apply(machine, new PutPassword("root", "changed"));
         assertThat(apply(machine, new UpgradeHash("root", "old", "better")))
-                .isInstanceOf(NotFound.class);
+                .isEqualTo(AccessMachine.NOT_FOUND);
         assertThat(apply(machine, new UpgradeHash("root", "changed", "better")))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
         assertThat(machine.view().users().get("root"))
                 .extracting(UserRecord::passwordHash)
                 .isEqualTo("better");
@@ -383,7 +390,8 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new ClosePorts(ALL)))
                 .isInstanceOfSatisfying(
-                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
+                        Result.Rejected.class,
+                        r -> assertThat(r.reason()).isEqualTo(Result.Kind.INVALID));
         apply(machine, new OpenPorts(Set.of(AuthPort.EUREKA)));
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         assertThat(machine.view().ports().closed())
@@ -498,7 +506,7 @@ class AccessMachineTest {
                         () ->
                                 EncodedCommand.decode(
                                         AccessCommand.CODEC, 1, ByteBuffer.wrap(new byte[] {99})))
-                .hasMessageContaining("kind 99");
+                .hasMessageContaining("tag 99");
         assertThatThrownBy(
                         () ->
                                 EncodedCommand.decode(
@@ -514,7 +522,7 @@ class AccessMachineTest {
         NetworkRule rule =
                 new NetworkRule(ClientProtocol.KAFKA, "10.1.0.0/16", Role.SERVICE, "team-a");
         AccessCommand put = new AccessCommand.PutNetworkRules(List.of(rule));
-        assertThat(apply(machine, put)).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(apply(machine, put)).isInstanceOf(Result.Rejected.class);
         apply(machine, new AccessCommand.CreateOrUpdateNamespace("team-a", Map.of()));
         apply(machine, put);
         apply(machine, put);
@@ -532,7 +540,7 @@ class AccessMachineTest {
                                                 "10.1.0.0/16",
                                                 Role.ADMIN,
                                                 "default"))))) {
-            assertThat(apply(machine, rejected)).isInstanceOf(AccessOutcome.Rejected.class);
+            assertThat(apply(machine, rejected)).isInstanceOf(Result.Rejected.class);
         }
 
         apply(machine, new AccessCommand.RemoveNetworkRules(kafka, List.of()));
@@ -545,11 +553,11 @@ class AccessMachineTest {
         AccessMachine machine = new AccessMachine();
         var put = new AccessCommand.PutAccessKey("key", "shop", "hidden-secret");
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
-        assertThat(apply(machine, put)).isInstanceOf(AccessOutcome.NotFound.class);
+        assertThat(apply(machine, put)).isEqualTo(AccessMachine.NOT_FOUND);
         apply(machine, new PutUser("shop", Role.SERVICE, "h"));
         apply(machine, put);
         assertThat(apply(machine, new AccessCommand.PutAccessKey("key", "root", "other")))
-                .isInstanceOf(Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         assertThat(restored(machine).view().accessKeys())
                 .containsOnlyKeys("key")
                 .isEqualTo(machine.view().accessKeys());

@@ -1,5 +1,7 @@
 package io.mainstay.configuration.api;
 
+import io.mainstay.common.Result;
+
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -23,7 +25,7 @@ public interface Documents {
 
     /// Publishes a main or a gray version. The document's other versions stay.
     default void publish(
-            DocumentDraft draft, DocumentAuthor author, Consumer<DocumentOutcome> done) {
+            DocumentDraft draft, DocumentAuthor author, Consumer<Result<DocumentWrite>> done) {
         publishAll(List.of(draft), false, author, done);
     }
 
@@ -34,14 +36,14 @@ public interface Documents {
             List<DocumentDraft> drafts,
             boolean skipConflicts,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done);
+            Consumer<Result<DocumentWrite>> done);
 
     /// Removes a document with its gray versions, and keeps its history. Succeeds if there is none.
     void remove(
             DocumentKey key,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done);
+            Consumer<Result<DocumentWrite>> done);
 
     /// Publishes the content and metadata of a version in the history as the main version.
     void rollback(
@@ -49,14 +51,14 @@ public interface Documents {
             long revision,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done);
+            Consumer<Result<DocumentWrite>> done);
 
     /// Removes a gray version. Succeeds if there is none.
     void endGray(
             DocumentKey key,
             String grayName,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done);
+            Consumer<Result<DocumentWrite>> done);
 
     /// Makes a gray version the main version, and ends its gray release.
     ///
@@ -67,12 +69,12 @@ public interface Documents {
             String grayName,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done);
+            Consumer<Result<DocumentWrite>> done);
 
-    void putTitle(NamespaceTitle title, Consumer<DocumentOutcome> done);
+    void putTitle(NamespaceTitle title, Consumer<Result<DocumentWrite>> done);
 
     /// Removes a namespace's title and history. Rejected as a conflict while it has documents.
-    void removeNamespace(String namespace, Consumer<DocumentOutcome> done);
+    void removeNamespace(String namespace, Consumer<Result<DocumentWrite>> done);
 
     /// @param onChange gets a key whose content has changed for this client. It may also be called
     ///     during [DocumentListener#listen] and shortly after the listener is closed

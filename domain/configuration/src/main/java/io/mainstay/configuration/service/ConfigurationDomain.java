@@ -6,12 +6,13 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentPermissions;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.command.DocumentCommand;
 import io.mainstay.configuration.command.StorageBounds;
@@ -152,9 +153,9 @@ public final class ConfigurationDomain implements Domain {
     @Override
     public void afterRestore() throws IOException {
         if (isFinalized()) {
-            CompletableFuture<DocumentOutcome> outcome = new CompletableFuture<>();
+            CompletableFuture<Result<DocumentWrite>> outcome = new CompletableFuture<>();
             service().write(new DocumentCommand.SkipRevisions(), outcome::complete);
-            if (!(outcome.join() instanceof DocumentOutcome.Done)) {
+            if (!(outcome.join() instanceof Result.Applied<DocumentWrite>)) {
                 throw new IOException(
                         "cannot advance the revision of documents after the restore: "
                                 + outcome.join());

@@ -1,6 +1,7 @@
 package io.mainstay.configuration.service;
 
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentClient;
@@ -8,12 +9,9 @@ import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentListener;
-import io.mainstay.configuration.api.DocumentOutcome;
-import io.mainstay.configuration.api.DocumentOutcome.Done;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
 import io.mainstay.configuration.api.DocumentPermissions;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.ListenerReport;
 import io.mainstay.configuration.api.NamespaceTitle;
@@ -27,14 +25,18 @@ import io.mainstay.configuration.command.DocumentCommand.Remove;
 import io.mainstay.configuration.command.DocumentCommand.RemoveNamespace;
 import io.mainstay.configuration.command.DocumentCommand.Rollback;
 import io.mainstay.configuration.command.StorageBounds;
-import io.mainstay.configuration.service.DocumentReadBarrier.Freshness;
 import io.mainstay.configuration.state.DocumentMachine;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.ReadBarrier;
+import io.mainstay.kernel.runtime.ReadBarrier.Freshness;
+import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
@@ -63,8 +65,9 @@ final class DocumentService implements Documents {
     private final DocumentMachine machine;
     private final Cluster cluster;
     private final Policy policy;
-    private final CommandWriter<DocumentOutcome> writer;
-    private final DocumentReadBarrier barrier;
+    private final CommandWriter<Result<DocumentWrite>> writer;
+    private final RaftGroup group;
+    private final ReadBarrier barrier;
     private final DocumentListenerTable listeners;
     private final ListenerReporter reporter;
     private final DocumentMonitor monitor;
@@ -77,10 +80,10 @@ final class DocumentService implements Documents {
         this.cluster = cluster;
         this.policy = policy;
         writer = new CommandWriter<>(group, MachineId.DOCUMENTS, MAX_PENDING_BYTES);
-        barrier = new DocumentReadBarrier(group, cluster.rpc().transport(), clock);
+        this.group = group;
+        barrier = new ReadBarrier(WithoutQuorum.SERVE_STALE, () -> group, clock);
         listeners =
-                new DocumentListenerTable(
-                        machine::view, barrier::isInSync, policy.listenerMemory());
+                new DocumentListenerTable(machine::view, this::isInSync, policy.listenerMemory());
         reporter = new ListenerReporter(listeners, machine::view, cluster);
         monitor =
                 new DocumentMonitor(
@@ -94,8 +97,8 @@ final class DocumentService implements Documents {
 
     /// Expires reads, and finds out when this node is in sync again. One thread at a time.
     void tick() {
-        barrier.expire();
-        if ((!barrier.isInSync() || listeners.hasDeferred()) && !isProbing.getAndSet(true)) {
+        barrier.tick();
+        if ((!isInSync() || listeners.hasDeferred()) && !isProbing.getAndSet(true)) {
             barrier.await(
                     freshness -> {
                         isProbing.set(false);
@@ -119,7 +122,7 @@ final class DocumentService implements Documents {
     @Override
     public void read(
             Executor executor, Consumer<DocumentReader> ready, Consumer<String> unavailable) {
-        Freshness known = barrier.withoutWaiting();
+        Freshness known = withoutWaiting();
         if (known != null) {
             serve(known, ready, unavailable);
         } else {
@@ -134,7 +137,7 @@ final class DocumentService implements Documents {
         switch (freshness) {
             case CURRENT -> ready.accept(machine.view());
             case STALE -> ready.accept(machine.view().unconfirmed());
-            case NOT_CAUGHT_UP ->
+            case UNAVAILABLE ->
                     unavailable.accept(
                             "Documents are unavailable: this node has not caught up with its cluster; retry, or use another node");
         }
@@ -145,7 +148,7 @@ final class DocumentService implements Documents {
             List<DocumentDraft> drafts,
             boolean skipConflicts,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done) {
+            Consumer<Result<DocumentWrite>> done) {
         write(
                 new Publish(
                         drafts,
@@ -160,7 +163,7 @@ final class DocumentService implements Documents {
             DocumentKey key,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done) {
+            Consumer<Result<DocumentWrite>> done) {
         write(new Remove(key, precondition, author, policy.bounds().get()), done);
     }
 
@@ -170,7 +173,7 @@ final class DocumentService implements Documents {
             long revision,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done) {
+            Consumer<Result<DocumentWrite>> done) {
         write(new Rollback(key, revision, precondition, author, boundsFor(List.of(key))), done);
     }
 
@@ -179,7 +182,7 @@ final class DocumentService implements Documents {
             DocumentKey key,
             String grayName,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done) {
+            Consumer<Result<DocumentWrite>> done) {
         write(new EndGray(key, grayName, author, policy.bounds().get()), done);
     }
 
@@ -189,17 +192,17 @@ final class DocumentService implements Documents {
             String grayName,
             Precondition precondition,
             DocumentAuthor author,
-            Consumer<DocumentOutcome> done) {
+            Consumer<Result<DocumentWrite>> done) {
         write(new PromoteGray(key, grayName, precondition, author, policy.bounds().get()), done);
     }
 
     @Override
-    public void putTitle(NamespaceTitle title, Consumer<DocumentOutcome> done) {
+    public void putTitle(NamespaceTitle title, Consumer<Result<DocumentWrite>> done) {
         write(new PutTitle(title), done);
     }
 
     @Override
-    public void removeNamespace(String namespace, Consumer<DocumentOutcome> done) {
+    public void removeNamespace(String namespace, Consumer<Result<DocumentWrite>> done) {
         write(new RemoveNamespace(namespace), done);
     }
 
@@ -225,17 +228,17 @@ final class DocumentService implements Documents {
         return policy.bounds().get().withQuotas(quotas);
     }
 
-    void write(DocumentCommand command, Consumer<DocumentOutcome> done) {
-        Consumer<DocumentOutcome> counted =
+    void write(DocumentCommand command, Consumer<Result<DocumentWrite>> done) {
+        Consumer<Result<DocumentWrite>> counted =
                 outcome -> {
-                    monitor.onWrite(outcome instanceof Done);
+                    monitor.onWrite(outcome.isApplied());
                     done.accept(outcome);
                 };
-        Rejected rejected =
+        Result.Rejected<DocumentWrite> rejected =
                 cluster.isFinalized().getAsBoolean()
                         ? DocumentValidator.check(command)
-                        : new Rejected(
-                                Reason.UNAVAILABLE,
+                        : new Result.Rejected<>(
+                                Result.Kind.UNAVAILABLE,
                                 "Documents cannot be written until the upgrade is complete: run 'mainstay cluster finalize'");
         if (rejected != null) {
             counted.accept(rejected);
@@ -249,12 +252,31 @@ final class DocumentService implements Documents {
             counted.accept(DocumentValidator.batchTooLarge());
             return;
         }
-        writer.write(
-                encoded,
-                result ->
-                        counted.accept(
-                                result.orElse(
-                                        message -> new Rejected(Reason.UNAVAILABLE, message),
-                                        DocumentOutcome.Unknown::new)));
+        writer.write(encoded, result -> counted.accept(Result.flatten(result)));
+    }
+
+    /// Returns the freshness of the local view, or `null` if a read must wait for the barrier. After one
+    /// wait has failed, reads skip it for as long as this replica has no leader.
+    private @Nullable Freshness withoutWaiting() {
+        if (!barrier.hasCaughtUp()) {
+            return null;
+        }
+        if (isStandalone()) {
+            return Freshness.CURRENT;
+        }
+        if (group.isOutdated()) {
+            return Freshness.UNAVAILABLE;
+        }
+        return barrier.hasFailed() && !group.hasLiveLeader() ? Freshness.STALE : null;
+    }
+
+    /// Whether the local view follows the leader, as far as this node knows.
+    private boolean isInSync() {
+        return barrier.hasCaughtUp()
+                && (isStandalone() || (!barrier.hasFailed() && group.hasLiveLeader()));
+    }
+
+    private boolean isStandalone() {
+        return !group.isReplicated() && cluster.rpc().transport().others().isEmpty();
     }
 }

@@ -1,13 +1,13 @@
 package io.mainstay.configuration.service;
 
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.DocumentCommand;
@@ -33,7 +33,7 @@ import java.util.Set;
 final class DocumentValidator {
     private DocumentValidator() {}
 
-    static @Nullable Rejected check(DocumentCommand command) {
+    static Result.@Nullable Rejected<DocumentWrite> check(DocumentCommand command) {
         return switch (command) {
             case Publish publish -> checkBatch(publish.drafts());
             case Remove remove -> checkTarget(remove.key(), "", remove.precondition());
@@ -51,11 +51,11 @@ final class DocumentValidator {
         };
     }
 
-    private static @Nullable Rejected checkBatch(List<DocumentDraft> drafts) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkBatch(List<DocumentDraft> drafts) {
         long bytes = 0;
         Set<Map.Entry<DocumentKey, String>> slots = new HashSet<>();
         for (DocumentDraft draft : drafts) {
-            Rejected rejected = checkDraft(draft);
+            Result.Rejected<DocumentWrite> rejected = checkDraft(draft);
             if (rejected != null) {
                 return rejected;
             }
@@ -71,16 +71,16 @@ final class DocumentValidator {
         return null;
     }
 
-    static Rejected batchTooLarge() {
-        return new Rejected(
-                Reason.LIMIT,
+    static Result.Rejected<DocumentWrite> batchTooLarge() {
+        return new Result.Rejected<>(
+                Result.Kind.LIMIT,
                 "Batch too large (allowed: %d documents, %d bytes); split it"
                         .formatted(
                                 DocumentLimits.MAX_BATCH_DOCUMENTS,
                                 DocumentLimits.MAX_BATCH_BYTES));
     }
 
-    private static @Nullable Rejected checkDraft(DocumentDraft draft) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkDraft(DocumentDraft draft) {
         DocumentMetadata metadata = draft.metadata();
         return first(
                 checkTarget(draft.key(), "", draft.precondition()),
@@ -93,10 +93,11 @@ final class DocumentValidator {
                 checkGray(draft.gray()));
     }
 
-    private static @Nullable Rejected checkContent(DocumentKey key, DocumentContent content) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkContent(
+            DocumentKey key, DocumentContent content) {
         if (content.size() > DocumentLimits.MAX_CONTENT_BYTES) {
-            return new Rejected(
-                    Reason.LIMIT,
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
                     "Document %s is too large: %d bytes (allowed: %d)"
                             .formatted(key, content.size(), DocumentLimits.MAX_CONTENT_BYTES));
         }
@@ -107,11 +108,11 @@ final class DocumentValidator {
                                 .formatted(key));
     }
 
-    private static @Nullable Rejected checkGray(@Nullable GrayRule rule) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkGray(@Nullable GrayRule rule) {
         if (rule == null) {
             return null;
         }
-        Rejected rejected = invalid(rule.validate());
+        Result.Rejected<DocumentWrite> rejected = invalid(rule.validate());
         for (Map.Entry<String, String> label : rule.labels().entrySet()) {
             rejected = first(rejected, checkLength("label", label.getKey() + label.getValue()));
         }
@@ -123,7 +124,7 @@ final class DocumentValidator {
         return rejected;
     }
 
-    private static @Nullable Rejected checkAddress(String address) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkAddress(String address) {
         try {
             var _ = InetAddress.ofLiteral(address);
             return null;
@@ -132,7 +133,7 @@ final class DocumentValidator {
         }
     }
 
-    private static @Nullable Rejected checkTarget(
+    private static Result.@Nullable Rejected<DocumentWrite> checkTarget(
             DocumentKey key, String grayName, Precondition precondition) {
         return first(
                 invalid(key.validate()),
@@ -142,13 +143,14 @@ final class DocumentValidator {
                         : null);
     }
 
-    private static @Nullable Rejected checkNamespace(String namespace) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkNamespace(String namespace) {
         return NamespaceName.isValid(namespace)
                 ? null
                 : invalid("Invalid namespace: expected " + NamespaceName.RULE);
     }
 
-    private static @Nullable Rejected checkLength(String field, String value) {
+    private static Result.@Nullable Rejected<DocumentWrite> checkLength(
+            String field, String value) {
         return value.length() <= DocumentLimits.MAX_FIELD_CHARS
                 ? null
                 : invalid(
@@ -156,12 +158,13 @@ final class DocumentValidator {
                                 .formatted(field, value.length(), DocumentLimits.MAX_FIELD_CHARS));
     }
 
-    private static @Nullable Rejected invalid(@Nullable String message) {
-        return message == null ? null : new Rejected(Reason.INVALID, message);
+    private static Result.@Nullable Rejected<DocumentWrite> invalid(@Nullable String message) {
+        return message == null ? null : new Result.Rejected<>(Result.Kind.INVALID, message);
     }
 
-    private static @Nullable Rejected first(@Nullable Rejected... results) {
-        for (Rejected result : results) {
+    private static Result.@Nullable Rejected<DocumentWrite> first(
+            Result.@Nullable Rejected<DocumentWrite>... results) {
+        for (Result.Rejected<DocumentWrite> result : results) {
             if (result != null) {
                 return result;
             }

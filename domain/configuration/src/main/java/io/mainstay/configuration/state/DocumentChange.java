@@ -1,17 +1,15 @@
 package io.mainstay.configuration.state;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.Document.Operation;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
-import io.mainstay.configuration.api.DocumentOutcome;
-import io.mainstay.configuration.api.DocumentOutcome.Done;
-import io.mainstay.configuration.api.DocumentOutcome.Effect;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.DocumentWrite;
+import io.mainstay.configuration.api.DocumentWrite.Effect;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.StorageBounds;
 import io.mainstay.configuration.view.DocumentEntry;
@@ -31,7 +29,7 @@ import java.util.Set;
 record DocumentChange(
         DocumentTable table, long timeMs, DocumentAuthor author, StorageBounds bounds) {
 
-    DocumentOutcome publish(List<DocumentDraft> drafts, boolean skipConflicts) {
+    Result<DocumentWrite> publish(List<DocumentDraft> drafts, boolean skipConflicts) {
         List<DocumentDraft> writes = new ArrayList<>();
         List<Effect> effects = new ArrayList<>();
         long revision = 0;
@@ -50,16 +48,16 @@ record DocumentChange(
         }
         String exceeded = checkLimits(writes);
         if (exceeded != null) {
-            return new Rejected(Reason.LIMIT, exceeded);
+            return new Result.Rejected<>(Result.Kind.LIMIT, exceeded);
         }
         for (DocumentDraft draft : writes) {
             revision =
                     write(draft, replacedBy(draft) == null ? Operation.CREATE : Operation.UPDATE);
         }
-        return new Done(revision, List.copyOf(effects));
+        return new Result.Applied<>(new DocumentWrite(revision, List.copyOf(effects)));
     }
 
-    DocumentOutcome remove(DocumentKey key, Precondition precondition) {
+    Result<DocumentWrite> remove(DocumentKey key, Precondition precondition) {
         DocumentEntry entry = table.entry(key);
         Document main = entry.inSlot(DocumentEntry.MAIN);
         if (!holds(precondition, main)) {
@@ -69,18 +67,19 @@ record DocumentChange(
         for (Document version : entry.current()) {
             revision = writeRemoval(version);
         }
-        return Done.of(revision, entry.exists() ? Effect.REMOVED : Effect.UNCHANGED);
+        return new Result.Applied<>(
+                DocumentWrite.of(revision, entry.exists() ? Effect.REMOVED : Effect.UNCHANGED));
     }
 
-    DocumentOutcome rollback(DocumentKey key, long revision, Precondition precondition) {
+    Result<DocumentWrite> rollback(DocumentKey key, long revision, Precondition precondition) {
         Document source =
                 table.entry(key).history().stream()
                         .filter(version -> version.revision() == revision)
                         .findFirst()
                         .orElse(null);
         if (source == null) {
-            return new Rejected(
-                    Reason.NOT_FOUND,
+            return new Result.Rejected<>(
+                    Result.Kind.NOT_FOUND,
                     "Revision %d is not in the history of document %s".formatted(revision, key));
         }
         DocumentDraft draft = mainDraftOf(source).withPrecondition(precondition);
@@ -90,26 +89,27 @@ record DocumentChange(
             return conflict(key, current);
         }
         if (effect == Effect.UNCHANGED) {
-            return Done.of(revisionOf(current), effect);
+            return new Result.Applied<>(DocumentWrite.of(revisionOf(current), effect));
         }
         String exceeded = checkLimits(List.of(draft));
         return exceeded != null
-                ? new Rejected(Reason.LIMIT, exceeded)
-                : Done.of(write(draft, Operation.ROLLBACK), effect);
+                ? new Result.Rejected<>(Result.Kind.LIMIT, exceeded)
+                : new Result.Applied<>(DocumentWrite.of(write(draft, Operation.ROLLBACK), effect));
     }
 
-    DocumentOutcome endGray(DocumentKey key, String name) {
+    Result<DocumentWrite> endGray(DocumentKey key, String name) {
         Document gray = grayVersion(key, name);
         return gray == null
-                ? Done.of(0, Effect.UNCHANGED)
-                : Done.of(writeRemoval(gray), Effect.REMOVED);
+                ? new Result.Applied<>(DocumentWrite.of(0, Effect.UNCHANGED))
+                : new Result.Applied<>(DocumentWrite.of(writeRemoval(gray), Effect.REMOVED));
     }
 
-    DocumentOutcome promoteGray(DocumentKey key, String name, Precondition precondition) {
+    Result<DocumentWrite> promoteGray(DocumentKey key, String name, Precondition precondition) {
         Document gray = grayVersion(key, name);
         if (gray == null) {
-            return new Rejected(
-                    Reason.NOT_FOUND, "Document %s has no gray version '%s'".formatted(key, name));
+            return new Result.Rejected<>(
+                    Result.Kind.NOT_FOUND,
+                    "Document %s has no gray version '%s'".formatted(key, name));
         }
         DocumentDraft draft = mainDraftOf(gray);
         Document main = replacedBy(draft);
@@ -119,7 +119,7 @@ record DocumentChange(
         }
         Effect effect = main == null ? Effect.CREATED : Effect.UPDATED;
         writeRemoval(gray);
-        return Done.of(write(draft, Operation.PROMOTE), effect);
+        return new Result.Applied<>(DocumentWrite.of(write(draft, Operation.PROMOTE), effect));
     }
 
     private @Nullable Document grayVersion(DocumentKey key, String name) {
@@ -236,9 +236,10 @@ record DocumentChange(
         return version == null ? 0 : version.revision();
     }
 
-    private static Rejected conflict(DocumentKey key, @Nullable Document current) {
-        return new Rejected(
-                Reason.CONFLICT,
+    private static Result.Rejected<DocumentWrite> conflict(
+            DocumentKey key, @Nullable Document current) {
+        return new Result.Rejected<>(
+                Result.Kind.CONFLICT,
                 "Document %s is not at the expected version: %s"
                         .formatted(
                                 key,

@@ -2,12 +2,10 @@ package io.mainstay.configuration.state;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
-import io.mainstay.configuration.api.DocumentOutcome;
-import io.mainstay.configuration.api.DocumentOutcome.Done;
-import io.mainstay.configuration.api.DocumentOutcome.Effect;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.DocumentWrite;
+import io.mainstay.configuration.api.DocumentWrite.Effect;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.configuration.command.DocumentCommand;
 import io.mainstay.configuration.command.DocumentCommand.EndGray;
@@ -28,7 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
 /// The state machine of all documents and namespace titles.
-public final class DocumentMachine implements StateMachine<DocumentCommand, DocumentOutcome> {
+public final class DocumentMachine implements StateMachine<DocumentCommand, Result<DocumentWrite>> {
     private static final int MAX_TITLES = 10_000;
 
     private DocumentTable table = new DocumentTable();
@@ -57,7 +55,7 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Docu
     }
 
     @Override
-    public Applied<DocumentOutcome> apply(long offset, long timeMs, DocumentCommand command) {
+    public Applied<Result<DocumentWrite>> apply(long offset, long timeMs, DocumentCommand command) {
         isDirty = true;
         return Applied.of(
                 switch (command) {
@@ -84,33 +82,37 @@ public final class DocumentMachine implements StateMachine<DocumentCommand, Docu
                     case RemoveNamespace(var namespace) -> removeNamespace(namespace);
                     case SkipRevisions _ -> {
                         table.raiseRevision(timeMs);
-                        yield Done.of(0, Effect.UPDATED);
+                        yield new Result.Applied<>(DocumentWrite.of(0, Effect.UPDATED));
                     }
                 });
     }
 
-    private DocumentOutcome putTitle(NamespaceTitle title) {
+    private Result<DocumentWrite> putTitle(NamespaceTitle title) {
         var titles = table.view().titleByNamespace();
         NamespaceTitle before = titles.get(title.namespace());
         if (title.equals(before)) {
-            return Done.of(0, Effect.UNCHANGED);
+            return new Result.Applied<>(DocumentWrite.of(0, Effect.UNCHANGED));
         }
         if (before == null && titles.size() >= MAX_TITLES) {
-            return new Rejected(
-                    Reason.LIMIT, "Too many namespace titles (allowed: %d)".formatted(MAX_TITLES));
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
+                    "Too many namespace titles (allowed: %d)".formatted(MAX_TITLES));
         }
         table.putTitle(title);
-        return Done.of(0, before == null ? Effect.CREATED : Effect.UPDATED);
+        return new Result.Applied<>(
+                DocumentWrite.of(0, before == null ? Effect.CREATED : Effect.UPDATED));
     }
 
-    private DocumentOutcome removeNamespace(String namespace) {
+    private Result<DocumentWrite> removeNamespace(String namespace) {
         int count = table.count(namespace);
         if (count > 0) {
-            return new Rejected(
-                    Reason.CONFLICT,
+            return new Result.Rejected<>(
+                    Result.Kind.CONFLICT,
                     "Namespace '%s' still has data (documents: %d)".formatted(namespace, count));
         }
-        return Done.of(0, table.removeNamespace(namespace) ? Effect.REMOVED : Effect.UNCHANGED);
+        return new Result.Applied<>(
+                DocumentWrite.of(
+                        0, table.removeNamespace(namespace) ? Effect.REMOVED : Effect.UNCHANGED));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mainstay.configuration.service;
 
+
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.common.NamespaceQuota;
@@ -11,7 +12,6 @@ import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentListener;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentPermissions;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.Precondition;
@@ -237,7 +237,7 @@ final class DocumentWorkload implements SimWorkload {
                     draft,
                     RandomDocumentCommands.AUTHOR,
                     outcome -> {
-                        if (outcome instanceof DocumentOutcome.Done) {
+                        if (outcome.isApplied()) {
                             check(acknowledged.add(next), "lost update: " + next);
                             highestSeen = Math.max(highestSeen, next);
                         }

@@ -4,6 +4,7 @@ import static io.mainstay.configuration.state.RandomDocumentCommands.AUTHOR;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.Document.Operation;
 import io.mainstay.configuration.api.DocumentClient;
@@ -12,11 +13,7 @@ import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome;
-import io.mainstay.configuration.api.DocumentOutcome.Done;
-import io.mainstay.configuration.api.DocumentOutcome.Effect;
-import io.mainstay.configuration.api.DocumentOutcome.Reason;
-import io.mainstay.configuration.api.DocumentOutcome.Rejected;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.configuration.command.DocumentCommand;
@@ -44,18 +41,20 @@ class DocumentMachineTest {
     private final DocumentMachine machine = new DocumentMachine();
     private StorageBounds bounds = new StorageBounds(1 << 30, 1 << 30, 100, Map.of());
 
-    private static DocumentOutcome apply(DocumentMachine target, DocumentCommand command) {
+    private static Result<DocumentWrite> apply(DocumentMachine target, DocumentCommand command) {
         DocumentCommand decoded =
                 target.decode(DocumentCommand.LEVEL, DocumentCommand.CODEC.encode(command));
-        DocumentOutcome outcome = target.apply(1, 1_000, decoded).reply();
+        Result<DocumentWrite> outcome = target.apply(1, 1_000, decoded).reply();
         target.publish(1);
         return outcome;
     }
 
     /// Returns the effect, or the reason of the rejection.
     private Object run(DocumentCommand command) {
-        DocumentOutcome outcome = apply(machine, command);
-        return outcome instanceof Done done ? done.effect() : ((Rejected) outcome).reason();
+        Result<DocumentWrite> outcome = apply(machine, command);
+        return outcome instanceof Result.Applied(DocumentWrite done)
+                ? done.effect()
+                : ((Result.Rejected<DocumentWrite>) outcome).reason();
     }
 
     private Object publish(DocumentDraft... drafts) {
@@ -86,20 +85,22 @@ class DocumentMachineTest {
     @Test
     void compareAndSetByRevisionAndByMd5() {
         Precondition unknown = new Precondition.Md5OrAbsent("0");
-        assertThat(publish(draft(A, "1").withPrecondition(unknown))).isEqualTo(Effect.CREATED);
-        assertThat(publish(draft(A, "2").withPrecondition(unknown))).isEqualTo(Reason.CONFLICT);
+        assertThat(publish(draft(A, "1").withPrecondition(unknown)))
+                .isEqualTo(DocumentWrite.Effect.CREATED);
+        assertThat(publish(draft(A, "2").withPrecondition(unknown)))
+                .isEqualTo(Result.Kind.CONFLICT);
         assertThat(
                         publish(
                                 draft(A, "2")
                                         .withPrecondition(
                                                 new Precondition.Md5OrAbsent(
                                                         "c4ca4238a0b923820dcc509a6f75849b"))))
-                .isEqualTo(Effect.UPDATED);
+                .isEqualTo(DocumentWrite.Effect.UPDATED);
         assertThat(publish(draft(A, "3").withPrecondition(new Precondition.Revision(1))))
-                .isEqualTo(Reason.CONFLICT);
+                .isEqualTo(Result.Kind.CONFLICT);
         assertThat(publish(draft(A, "3").withPrecondition(new Precondition.Revision(2))))
-                .isEqualTo(Effect.UPDATED);
-        assertThat(publish(draft(A, "3"))).isEqualTo(Effect.UNCHANGED);
+                .isEqualTo(DocumentWrite.Effect.UPDATED);
+        assertThat(publish(draft(A, "3"))).isEqualTo(DocumentWrite.Effect.UNCHANGED);
         assertThat(history(A)).containsExactly("3", "2", "1");
     }
 
@@ -108,9 +109,15 @@ class DocumentMachineTest {
         publish(draft(A, "1"));
         List<DocumentDraft> batch =
                 List.of(draft(B, "2"), draft(A, "2").withPrecondition(Precondition.ABSENT));
-        assertThat(run(new Publish(batch, false, AUTHOR, bounds))).isEqualTo(Reason.CONFLICT);
+        assertThat(run(new Publish(batch, false, AUTHOR, bounds))).isEqualTo(Result.Kind.CONFLICT);
         assertThat(apply(machine, new Publish(batch, true, AUTHOR, bounds)))
-                .isEqualTo(new Done(2, List.of(Effect.CREATED, Effect.SKIPPED)));
+                .isEqualTo(
+                        new Result.Applied<>(
+                                new DocumentWrite(
+                                        2,
+                                        List.of(
+                                                DocumentWrite.Effect.CREATED,
+                                                DocumentWrite.Effect.SKIPPED))));
         assertThat(history(A)).containsExactly("1");
     }
 
@@ -120,14 +127,14 @@ class DocumentMachineTest {
         publish(draft(A, "1"));
         remove(A);
         assertThat(machine.view().list("team")).isEmpty();
-        assertThat(run(rollback)).isEqualTo(Effect.CREATED);
+        assertThat(run(rollback)).isEqualTo(DocumentWrite.Effect.CREATED);
         assertThat(machine.view().history(A))
                 .extracting(Document::operation)
                 .containsExactly(Operation.ROLLBACK, Operation.REMOVE, Operation.CREATE);
-        assertThat(run(new RemoveNamespace("team"))).isEqualTo(Reason.CONFLICT);
+        assertThat(run(new RemoveNamespace("team"))).isEqualTo(Result.Kind.CONFLICT);
         remove(A);
-        assertThat(run(new RemoveNamespace("team"))).isEqualTo(Effect.REMOVED);
-        assertThat(run(rollback)).isEqualTo(Reason.NOT_FOUND);
+        assertThat(run(new RemoveNamespace("team"))).isEqualTo(DocumentWrite.Effect.REMOVED);
+        assertThat(run(rollback)).isEqualTo(Result.Kind.NOT_FOUND);
         assertThat(machine.view().entries().size()).isZero();
     }
 
@@ -139,7 +146,8 @@ class DocumentMachineTest {
                 draft(A, "address").withGray(new GrayRule("z", List.of("::1"), Map.of())));
         assertThat(List.of(textFor("::1", "blue"), textFor("::2", "blue"), textFor("::2", "red")))
                 .containsExactly("address", "label", "main");
-        assertThat(run(new EndGray(A, "", AUTHOR, bounds))).isEqualTo(Effect.UNCHANGED);
+        assertThat(run(new EndGray(A, "", AUTHOR, bounds)))
+                .isEqualTo(DocumentWrite.Effect.UNCHANGED);
         run(new EndGray(A, "z", AUTHOR, bounds));
         assertThat(textFor("::1", "red")).isEqualTo("main");
         run(new PromoteGray(A, "tag_blue", Precondition.NONE, AUTHOR, bounds));
@@ -153,7 +161,7 @@ class DocumentMachineTest {
         Precondition outdated = new Precondition.Revision(machine.view().revision());
         publish(draft(A, "hotfix"));
         assertThat(run(new PromoteGray(A, "tag_blue", outdated, AUTHOR, bounds)))
-                .isEqualTo(Reason.CONFLICT);
+                .isEqualTo(Result.Kind.CONFLICT);
         assertThat(textFor("::1", "red")).isEqualTo("hotfix");
         Precondition current = new Precondition.Revision(machine.view().revision());
         run(new PromoteGray(A, "tag_blue", current, AUTHOR, bounds));
@@ -187,14 +195,16 @@ class DocumentMachineTest {
         for (int i = 0; i <= DocumentLimits.MAX_GRAY_VERSIONS; i++) {
             assertThat(publish(draft(A, "1").withGray(GrayRule.tag("t" + i))))
                     .isEqualTo(
-                            i < DocumentLimits.MAX_GRAY_VERSIONS ? Effect.CREATED : Reason.LIMIT);
+                            i < DocumentLimits.MAX_GRAY_VERSIONS
+                                    ? DocumentWrite.Effect.CREATED
+                                    : Result.Kind.LIMIT);
         }
         bounds = bounds.withQuotas(Map.of("team", 1L));
-        assertThat(publish(draft(B, "1"))).isEqualTo(Reason.LIMIT);
-        assertThat(publish(draft(A, "1"))).isEqualTo(Effect.CREATED);
+        assertThat(publish(draft(B, "1"))).isEqualTo(Result.Kind.LIMIT);
+        assertThat(publish(draft(A, "1"))).isEqualTo(DocumentWrite.Effect.CREATED);
         bounds = new StorageBounds(1, 1, 1, Map.of());
-        assertThat(publish(draft(A, "22"))).isEqualTo(Reason.LIMIT);
-        assertThat(publish(draft(A, "2"))).isEqualTo(Effect.UPDATED);
+        assertThat(publish(draft(A, "22"))).isEqualTo(Result.Kind.LIMIT);
+        assertThat(publish(draft(A, "2"))).isEqualTo(DocumentWrite.Effect.UPDATED);
         remove(A);
         assertThat(machine.view().bytes()).isZero();
     }
@@ -208,11 +218,11 @@ class DocumentMachineTest {
             long before = machine.digest();
             DocumentCommand command =
                     RandomDocumentCommands.next(random, machine.view().revision());
-            DocumentOutcome outcome = apply(machine, command);
+            Result<DocumentWrite> outcome = apply(machine, command);
             DocumentView view = machine.view();
             assertThat(apply(restored, command)).isEqualTo(outcome);
             assertThat(restored.digest()).isEqualTo(machine.digest());
-            assertThat(machine.digest() == before || outcome instanceof Done).isTrue();
+            assertThat(machine.digest() == before || outcome.isApplied()).isTrue();
             assertThat(view.bytes())
                     .isEqualTo(restored.view().bytes())
                     .isLessThanOrEqualTo(limits.maxBytes());

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
@@ -46,7 +47,7 @@ final class BloomFilterService implements BloomFilters {
         submitter.submit(
                 new AddToFilter(filter, expected, hashes),
                 false,
-                reply -> done.accept(reply instanceof Long added ? added : null));
+                reply -> done.accept(reply instanceof Result.Applied(Long added) ? added : null));
     }
 
     @Override
@@ -54,7 +55,9 @@ final class BloomFilterService implements BloomFilters {
         submitter.submit(
                 new RemoveFilter(filter),
                 true,
-                reply -> done.accept(reply instanceof Boolean existed ? existed : null));
+                reply ->
+                        done.accept(
+                                reply instanceof Result.Applied(Boolean existed) ? existed : null));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.coordination.api.BloomFilters;
@@ -36,6 +37,8 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
@@ -84,7 +87,7 @@ public final class CoordinationService implements Coordination {
 
     private final NamespaceCommands scope;
     private final ZnodeWriteService writes;
-    private final CommandBatcher<Object> commands;
+    private final CommandWriter<Object> commands;
     private final SessionTracker sessionTracker;
     private final DistributedLockService locks;
     private final IdAllocatorService ids;
@@ -124,9 +127,7 @@ public final class CoordinationService implements Coordination {
         this.containersSweptAt = platform.clock().nanoTime();
         this.sweepTicks =
                 Math.clamp(limits.containerSweepMs() / TICK.toMillis(), 1, MAX_SWEEP_TICKS);
-        this.commands =
-                new CommandBatcher<>(
-                        group, MachineId.COORDINATION, MAX_PENDING_BYTES, ProposalFailure.FACTORY);
+        this.commands = new CommandWriter<>(group, MachineId.COORDINATION, MAX_PENDING_BYTES);
         this.writes =
                 new ZnodeWriteService(
                         machine,
@@ -246,7 +247,7 @@ public final class CoordinationService implements Coordination {
                     step,
                     true,
                     outcome -> {
-                        if (outcome instanceof ProposalFailure) {
+                        if (!outcome.isApplied()) {
                             applied.complete(false);
                         } else if (left.decrementAndGet() == 0) {
                             applied.complete(true);
@@ -271,29 +272,27 @@ public final class CoordinationService implements Coordination {
     }
 
     /// Proposes a command only if this node is the leader.
-    private void proposeAsLeader(CoordinationCommand command, Consumer<Object> done) {
+    private void proposeAsLeader(CoordinationCommand command, Consumer<Result<Object>> done) {
         CoordinationCommand scoped = scope.wrap(command);
-        commands.proposeFreeing(
-                CoordinationCommand.CODEC.levelOf(scoped),
-                CoordinationCommand.CODEC.encode(scoped),
-                done);
+        commands.writeAsLeader(EncodedCommand.of(CoordinationCommand.CODEC, scoped, true), done);
     }
 
     private LockAdmission withAdmission() {
         return new LockAdmission(platform.memory().store(StoreKind.LOCKS), state, this::submit);
     }
 
-    private void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
+    private void submit(
+            CoordinationCommand command, boolean freesSpace, Consumer<Result<Object>> done) {
         submitShared(scope.wrap(command), freesSpace, done);
     }
 
     /// Submits a command as it is, regardless of this instance's namespace and its quotas.
     private void submitShared(
-            CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
-        commands.submit(
-                CoordinationCommand.CODEC.levelOf(command),
-                CoordinationCommand.CODEC.encode(command),
-                freesSpace,
+            CoordinationCommand command, boolean freesSpace, Consumer<Result<Object>> done) {
+        // As a chain, so that pipelined znode writes that fill the memory do not lock out sessions.
+        commands.write(
+                new CommandBatcher.Chain(),
+                EncodedCommand.of(CoordinationCommand.CODEC, command, freesSpace),
                 done);
     }
 
@@ -367,10 +366,9 @@ public final class CoordinationService implements Coordination {
         return machine.session(id);
     }
 
-    private static SessionOutcome toSessionOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? new SessionOutcome.Unavailable(failure.message())
-                : (SessionOutcome) reply;
+    private static SessionOutcome toSessionOutcome(Result<Object> result) {
+        return result.map(SessionOutcome.class::cast)
+                .orElse(SessionOutcome.Unavailable::new, SessionOutcome.Unavailable::new);
     }
 
     @Override

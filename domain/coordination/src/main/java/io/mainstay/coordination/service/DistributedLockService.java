@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockOutcome.Reason;
@@ -44,8 +45,8 @@ final class DistributedLockService implements DistributedLocks {
     interface CommandSubmitter {
 
         /// @param freesSpace whether the command shrinks the state
-        /// @param done receives the machine's reply, or a [ProposalFailure]
-        void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done);
+        /// @param done receives the result with the machine's reply
+        void submit(CoordinationCommand command, boolean freesSpace, Consumer<Result<Object>> done);
 
         /// Returns why the locks' memory cannot grow by this size, or `null` if it can.
         default @Nullable String describeExcess(long growthBytes) {
@@ -148,11 +149,11 @@ final class DistributedLockService implements DistributedLocks {
                                 }));
     }
 
-    private static LockOutcome toLockOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? new LockOutcome.Rejected(
-                        failure.mayHaveApplied() ? Reason.UNKNOWN : Reason.UNAVAILABLE)
-                : (LockOutcome) reply;
+    private static LockOutcome toLockOutcome(Result<Object> result) {
+        return result.map(LockOutcome.class::cast)
+                .orElse(
+                        _ -> new LockOutcome.Rejected(Reason.UNAVAILABLE),
+                        _ -> new LockOutcome.Rejected(Reason.UNKNOWN));
     }
 
     @Override
@@ -191,7 +192,7 @@ final class DistributedLockService implements DistributedLocks {
         submitter.submit(
                 new AddToCounter(counter, delta),
                 delta < 0,
-                reply -> done.accept(reply instanceof Long value ? value : null));
+                reply -> done.accept(reply instanceof Result.Applied(Long value) ? value : null));
     }
 
     @Override
@@ -203,8 +204,9 @@ final class DistributedLockService implements DistributedLocks {
                 reply ->
                         done.accept(
                                 switch (reply) {
-                                    case Long value -> OptionalLong.of(value);
-                                    case CoordinationMachine.BelowFloor _ -> OptionalLong.empty();
+                                    case Result.Applied(Long value) -> OptionalLong.of(value);
+                                    case Result.Applied(CoordinationMachine.BelowFloor _) ->
+                                            OptionalLong.empty();
                                     default -> null;
                                 }));
     }

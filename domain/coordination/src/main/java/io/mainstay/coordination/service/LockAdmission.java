@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
@@ -22,7 +23,8 @@ record LockAdmission(StoreMemory memory, NamespaceState state, CommandSubmitter 
         implements CommandSubmitter {
 
     @Override
-    public void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
+    public void submit(
+            CoordinationCommand command, boolean freesSpace, Consumer<Result<Object>> done) {
         long growth = growthOf(command);
         String excess = memory.reserve(growth);
         if (excess == null) {
@@ -34,9 +36,10 @@ record LockAdmission(StoreMemory memory, NamespaceState state, CommandSubmitter 
                         done.accept(reply);
                     });
         } else if (command instanceof Acquire) {
-            done.accept(new LockOutcome.Rejected(LockOutcome.Reason.TOO_MANY));
+            done.accept(
+                    new Result.Applied<>(new LockOutcome.Rejected(LockOutcome.Reason.TOO_MANY)));
         } else {
-            done.accept(new ProposalFailure(false, excess));
+            done.accept(new Result.Rejected<>(Result.Kind.LIMIT, excess));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
@@ -20,13 +21,13 @@ final class ZnodeSweeper {
 
     private final NamespaceState state;
     private final RaftGroup group;
-    private final BiConsumer<CoordinationCommand, Consumer<Object>> propose;
+    private final BiConsumer<CoordinationCommand, Consumer<Result<Object>>> propose;
     private volatile boolean running;
 
     ZnodeSweeper(
             NamespaceState state,
             RaftGroup group,
-            BiConsumer<CoordinationCommand, Consumer<Object>> propose) {
+            BiConsumer<CoordinationCommand, Consumer<Result<Object>>> propose) {
         this.state = state;
         this.group = group;
         this.propose = propose;
@@ -57,7 +58,7 @@ final class ZnodeSweeper {
         propose.accept(
                 new Sweep(paths),
                 outcome -> {
-                    if (outcome instanceof WriteOutcome) {
+                    if (outcome instanceof Result.Applied(WriteOutcome _)) {
                         sweepAfter(paths.getLast(), includeContainers);
                     } else {
                         running = false;

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
@@ -17,6 +18,8 @@ import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
@@ -41,7 +44,7 @@ final class ZnodeWriteService {
     private final CoordinationMachine machine;
     private final WatchManager watches;
     private final RaftGroup group;
-    private final CommandBatcher<Object> commands;
+    private final CommandWriter<Object> commands;
     private final NamespaceCommands scope;
     private final TreeMemoryLimit memory;
     private final Clock clock;
@@ -57,7 +60,7 @@ final class ZnodeWriteService {
             CoordinationMachine machine,
             WatchManager watches,
             RaftGroup group,
-            CommandBatcher<Object> commands,
+            CommandWriter<Object> commands,
             NamespaceCommands scope,
             TreeMemoryLimit memory,
             MemoryPool largeWrites,
@@ -117,11 +120,12 @@ final class ZnodeWriteService {
         if (largeBytes > 0) {
             largeWrites.add(largeBytes);
         }
-        commands.submit(
+        commands.write(
                 chain,
-                CoordinationCommand.CODEC.levelOf(scoped),
-                command,
-                freesSpace(write.changes()),
+                new EncodedCommand(
+                        CoordinationCommand.CODEC.levelOf(scoped),
+                        command,
+                        freesSpace(write.changes())),
                 reply -> {
                     memory.release(growth);
                     if (largeBytes > 0) {
@@ -199,20 +203,17 @@ final class ZnodeWriteService {
             done.accept(new ImportOutcome.Rejected(noMemoryReason));
             return;
         }
-        commands.submit(
-                CoordinationCommand.CODEC.levelOf(batch),
-                command,
-                false,
+        commands.write(
+                new EncodedCommand(CoordinationCommand.CODEC.levelOf(batch), command, false),
                 reply -> {
                     memory.release(growth);
                     done.accept(toImportOutcome(reply));
                 });
     }
 
-    private static ImportOutcome toImportOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? new ImportOutcome.Unavailable(failure.message())
-                : (ImportOutcome) reply;
+    private static ImportOutcome toImportOutcome(Result<Object> result) {
+        return result.map(ImportOutcome.class::cast)
+                .orElse(ImportOutcome.Unavailable::new, ImportOutcome.Unavailable::new);
     }
 
     private static boolean freesSpace(List<ZnodeChange> changes) {
@@ -244,13 +245,13 @@ final class ZnodeWriteService {
         };
     }
 
-    WriteOutcome toWriteOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? WriteOutcome.failed(
-                        tree().zxid(),
-                        failure.mayHaveApplied()
-                                ? CoordinationError.UNKNOWN
-                                : CoordinationError.UNAVAILABLE)
-                : (WriteOutcome) reply;
+    WriteOutcome toWriteOutcome(Result<Object> result) {
+        return switch (result) {
+            case Result.Applied(Object reply) -> (WriteOutcome) reply;
+            case Result.Rejected<Object> _ ->
+                    WriteOutcome.failed(tree().zxid(), CoordinationError.UNAVAILABLE);
+            case Result.Unknown<Object> _ ->
+                    WriteOutcome.failed(tree().zxid(), CoordinationError.UNKNOWN);
+        };
     }
 }

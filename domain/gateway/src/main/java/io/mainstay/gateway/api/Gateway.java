@@ -1,5 +1,6 @@
 package io.mainstay.gateway.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.Router;
@@ -33,16 +34,16 @@ public interface Gateway {
     ///
     /// @param expectedRevision rejects the change unless this is still the current revision; -1
     ///     skips the check
-    CompletableFuture<GatewayOutcome> replace(
+    CompletableFuture<Result<RouteChange>> replace(
             RoutePlan plan, long expectedRevision, ChangeInfo change);
 
     /// Adds a route, or replaces the route with the same id.
-    CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change);
+    CompletableFuture<Result<RouteChange>> put(RouteDefinition route, ChangeInfo change);
 
-    CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change);
+    CompletableFuture<Result<RouteChange>> remove(String id, ChangeInfo change);
 
     /// Rolls back to an earlier version.
-    CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change);
+    CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change);
 
     /// Calls `listener` each time new routes have taken effect.
     void onChange(Runnable listener);

@@ -1,14 +1,12 @@
 package io.mainstay.gateway.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.api.GatewayOutcome;
-import io.mainstay.gateway.api.GatewayOutcome.Done;
-import io.mainstay.gateway.api.GatewayOutcome.Reason;
-import io.mainstay.gateway.api.GatewayOutcome.Rejected;
-import io.mainstay.gateway.api.GatewayOutcome.Unknown;
+import io.mainstay.gateway.api.InvalidRoutes;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.caller.ClientCredentialStore;
 import io.mainstay.gateway.command.GatewayCommand;
 import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
@@ -25,7 +23,6 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Threads;
 
 import org.slf4j.Logger;
@@ -52,10 +49,10 @@ public final class GatewayService implements Gateway {
     /// The maximum total size of the changes that wait for the raft log.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
-    private record PendingChange(Done done, CompletableFuture<GatewayOutcome> future) {}
+    private record PendingChange(RouteChange done, CompletableFuture<Result<RouteChange>> future) {}
 
     private final GatewayMachine machine;
-    private final CommandWriter<GatewayOutcome> commands;
+    private final CommandWriter<Result<RouteChange>> commands;
     private final StoreMemory memory;
     private volatile long heapBytes;
     private final Threads threads;
@@ -164,7 +161,7 @@ public final class GatewayService implements Gateway {
     private static boolean completeIfActive(PendingChange pending, long revision) {
         boolean ready = pending.done.version().revision() <= revision;
         if (ready) {
-            pending.future.complete(pending.done);
+            pending.future.complete(new Result.Applied<>(pending.done));
         }
         return ready;
     }
@@ -185,7 +182,7 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> replace(
+    public CompletableFuture<Result<RouteChange>> replace(
             RoutePlan plan, long expectedRevision, ChangeInfo change) {
         RoutePlan stored =
                 new RoutePlan(
@@ -197,7 +194,7 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change) {
+    public CompletableFuture<Result<RouteChange>> put(RouteDefinition route, ChangeInfo change) {
         RoutePlan current = machine.versions().getLast().plan();
         RoutePlan singleRoutePlan =
                 new RoutePlan(current.defaultFilters(), current.settings(), List.of(route));
@@ -206,12 +203,12 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change) {
+    public CompletableFuture<Result<RouteChange>> remove(String id, ChangeInfo change) {
         return propose(new GatewayCommand.Remove(auditInfo(change), id));
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change) {
+    public CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change) {
         return propose(new GatewayCommand.Restore(auditInfo(change), revision));
     }
 
@@ -219,23 +216,23 @@ public final class GatewayService implements Gateway {
         return new AuditInfo(change.author(), change.description(), change.digest());
     }
 
-    private CompletableFuture<GatewayOutcome> validateAndPropose(
+    private CompletableFuture<Result<RouteChange>> validateAndPropose(
             RoutePlan plan, GatewayCommand command) {
-        CompletableFuture<GatewayOutcome> future = new CompletableFuture<>();
+        CompletableFuture<Result<RouteChange>> future = new CompletableFuture<>();
         threads.startVirtual(
                 "routes",
                 () -> {
                     String tooLarge =
                             PlanAdmission.check(plan, machine.versions(), memory.limitBytes());
                     if (!tooLarge.isEmpty()) {
-                        future.complete(Rejected.of(Reason.LIMIT, tooLarge));
+                        future.complete(new Result.Rejected<>(Result.Kind.LIMIT, tooLarge));
                         return;
                     }
                     List<RoutePlanError> problems = RouterBuilder.check(plan).problems();
                     if (problems.isEmpty()) {
                         propose(command, future);
                     } else {
-                        future.complete(new Rejected(Reason.INVALID, messages(problems)));
+                        future.complete(InvalidRoutes.rejection(messages(problems)));
                     }
                 });
         return future;
@@ -252,18 +249,18 @@ public final class GatewayService implements Gateway {
                 .toList();
     }
 
-    private CompletableFuture<GatewayOutcome> propose(GatewayCommand command) {
-        CompletableFuture<GatewayOutcome> future = new CompletableFuture<>();
+    private CompletableFuture<Result<RouteChange>> propose(GatewayCommand command) {
+        CompletableFuture<Result<RouteChange>> future = new CompletableFuture<>();
         propose(command, future);
         return future;
     }
 
-    private void propose(GatewayCommand command, CompletableFuture<GatewayOutcome> future) {
+    private void propose(GatewayCommand command, CompletableFuture<Result<RouteChange>> future) {
         ByteBuffer bytes = GatewayCommand.CODEC.encode(command);
         if (bytes.remaining() > GatewayLimits.MAX_CHANGE_BYTES) {
             future.complete(
-                    Rejected.of(
-                            Reason.LIMIT,
+                    new Result.Rejected<>(
+                            Result.Kind.LIMIT,
                             "Route change too large: it takes %,d bytes in the raft log, allowed: %,d"
                                     .formatted(bytes.remaining(), GatewayLimits.MAX_CHANGE_BYTES)));
             return;
@@ -271,22 +268,13 @@ public final class GatewayService implements Gateway {
         commands.write(
                 new EncodedCommand(GatewayCommand.LEVEL, bytes, false),
                 result -> {
-                    GatewayOutcome outcome = outcomeOf(result);
-                    if (outcome instanceof Done done) {
+                    Result<RouteChange> outcome = Result.flatten(result);
+                    if (outcome instanceof Result.Applied(RouteChange done)) {
                         pendingChanges.add(new PendingChange(done, future));
                         scheduleRefresh();
                     } else {
                         future.complete(outcome);
                     }
                 });
-    }
-
-    private static GatewayOutcome outcomeOf(Result<GatewayOutcome> result) {
-        return switch (result) {
-            case Result.Applied<GatewayOutcome>(var outcome) -> outcome;
-            case Result.Rejected<GatewayOutcome>(var reason, String message) ->
-                    Rejected.of(Reason.UNAVAILABLE, reason + ": " + message);
-            case Result.Unknown<GatewayOutcome>(String message) -> new Unknown(message);
-        };
     }
 }

@@ -8,6 +8,8 @@ import io.mainstay.gateway.api.RouteStats;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
+import io.mainstay.kernel.rpc.PagedGather;
+import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 
@@ -17,11 +19,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -82,31 +81,25 @@ final class GatewayStatsService implements GatewayStats {
         if (!mayCallPeers.getAsBoolean()) {
             return CompletableFuture.completedFuture(report(List.of(), others.size()));
         }
-        Queue<Entry> remote = new ConcurrentLinkedQueue<>();
-        List<CompletableFuture<Boolean>> fetches =
-                others.stream().map(node -> fetch(node, "", remote)).toList();
-        return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        _ ->
-                                report(
-                                        remote,
-                                        (int)
-                                                fetches.stream()
-                                                        .filter(each -> !each.join())
-                                                        .count()));
+        return new PagedGather<>(
+                        rpc,
+                        PAGE,
+                        "",
+                        pages ->
+                                pages.getLast().size() == PAGE_SIZE
+                                        ? pages.getLast().getLast().id
+                                        : null)
+                .from(others)
+                .thenApply(this::reportWith);
     }
 
-    /// Completes with whether the node returned all pages.
-    private CompletableFuture<Boolean> fetch(int node, String after, Queue<Entry> into) {
-        CompletableFuture<Optional<List<Entry>>> response = new CompletableFuture<>();
-        rpc.call(node, PAGE, after, response::complete);
-        return response.thenCompose(
-                page -> {
-                    page.ifPresent(into::addAll);
-                    return page.isPresent() && page.get().size() == PAGE_SIZE
-                            ? fetch(node, page.get().getLast().id, into)
-                            : CompletableFuture.completedFuture(page.isPresent());
-                });
+    private Report reportWith(List<NodePages<List<Entry>>> others) {
+        return report(
+                others.stream()
+                        .flatMap(node -> node.pages().stream())
+                        .flatMap(List::stream)
+                        .toList(),
+                (int) others.stream().filter(node -> !node.isComplete()).count());
     }
 
     private List<Entry> page(String after) {

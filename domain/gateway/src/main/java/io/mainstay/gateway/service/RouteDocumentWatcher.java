@@ -2,6 +2,7 @@ package io.mainstay.gateway.service;
 
 import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentClient;
 import io.mainstay.configuration.api.DocumentKey;
@@ -9,8 +10,8 @@ import io.mainstay.configuration.api.DocumentListener;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.file.RouteFileReader;
 import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.platform.Threads;
@@ -135,17 +136,17 @@ final class RouteDocumentWatcher implements AutoCloseable {
                         "document %s, revision %d".formatted(key, document.revision()),
                         digest);
         switch (gateway.replace(result.plan(), expectedRevision, change).join()) {
-            case GatewayOutcome.Done _ -> {
+            case Result.Applied<RouteChange> _ -> {
                 LOG.info("Imported {} routes from {}", result.routesInFile(), change.description());
                 onImported(document);
             }
-            case GatewayOutcome.Rejected(var reason, var _)
-                    when reason == GatewayOutcome.Reason.INVALID
-                            || reason == GatewayOutcome.Reason.LIMIT ->
+            case Result.Rejected(var reason, var _)
+                    when reason.kind() == Result.Kind.INVALID
+                            || reason.kind() == Result.Kind.LIMIT ->
                     report(
                             "was rejected at revision %d: %s"
                                     .formatted(document.revision(), reason));
-            case GatewayOutcome.Rejected _, GatewayOutcome.Unknown _ -> isDue.set(true);
+            case Result.Rejected<RouteChange> _, Result.Unknown<RouteChange> _ -> isDue.set(true);
         }
     }
 

@@ -1,9 +1,10 @@
 package io.mainstay.gateway.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.Gateway.ChangeInfo;
-import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.caller.ClientCredentialStore;
 import io.mainstay.gateway.file.RouteFileReader;
 import io.mainstay.gateway.file.RouteFileReader.ReadResult;
@@ -108,17 +109,16 @@ final class RouteFileWatcher {
                     sibling);
             return;
         }
-        GatewayOutcome outcome =
+        Result<RouteChange> outcome =
                 gateway.replace(result.plan(), -1, new ChangeInfo("", "file " + name, digest))
                         .join();
-        if (outcome instanceof GatewayOutcome.Done done) {
+        if (outcome instanceof Result.Applied(RouteChange done)) {
             LOG.info("Imported {} routes from {}", done.version().plan().routes().size(), name);
         } else {
             LOG.error("Failed to import route file {}: {}", name, outcome);
             // A file that exceeds a limit is not retried until it changes; any other failure may be
             // transient.
-            if (!(outcome instanceof GatewayOutcome.Rejected refused
-                    && refused.reason() == GatewayOutcome.Reason.LIMIT)) {
+            if (!outcome.isRejectedAs(Result.Kind.LIMIT)) {
                 lastStamp = "";
             }
         }

@@ -1,12 +1,10 @@
 package io.mainstay.gateway.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
-import io.mainstay.gateway.api.GatewayOutcome;
-import io.mainstay.gateway.api.GatewayOutcome.Done;
-import io.mainstay.gateway.api.GatewayOutcome.Reason;
-import io.mainstay.gateway.api.GatewayOutcome.Rejected;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.command.GatewayCommand;
 import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.command.GatewayCommand.Put;
@@ -30,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// current version, and its route ids are unique.
 ///
 /// Owned by the apply thread of `meta`; [#versions] may be called from any thread.
-public final class GatewayMachine implements StateMachine<GatewayCommand, GatewayOutcome> {
+public final class GatewayMachine implements StateMachine<GatewayCommand, Result<RouteChange>> {
 
     /// Oldest first.
     private final ArrayDeque<PlanVersion> versions = new ArrayDeque<>(List.of(PlanVersion.INITIAL));
@@ -57,15 +55,15 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
     }
 
     @Override
-    public Applied<GatewayOutcome> apply(long offset, long timeMs, GatewayCommand command) {
+    public Applied<Result<RouteChange>> apply(long offset, long timeMs, GatewayCommand command) {
         RoutePlan plan = versions.getLast().plan();
         return Applied.of(
                 switch (command) {
                     case Replace(AuditInfo audit, long expectedRevision, RoutePlan newPlan) ->
                             expectedRevision >= 0
                                             && expectedRevision != versions.getLast().revision()
-                                    ? Rejected.of(
-                                            Reason.CONFLICT,
+                                    ? new Result.Rejected<>(
+                                            Result.Kind.CONFLICT,
                                             "The routes were changed concurrently: expected revision %d, but the current revision is %d"
                                                     .formatted(
                                                             expectedRevision,
@@ -83,28 +81,30 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
                                     PlanDiff.withRoute(plan, put.route()));
                     case Remove(AuditInfo audit, String id) ->
                             PlanDiff.indexOf(plan, id) < 0
-                                    ? Rejected.of(
-                                            Reason.NOT_FOUND, "There is no route '" + id + "'")
+                                    ? new Result.Rejected<>(
+                                            Result.Kind.NOT_FOUND, "There is no route '" + id + "'")
                                     : addVersion(
                                             offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
                     case Restore restore -> restore(offset, timeMs, restore);
                 });
     }
 
-    private GatewayOutcome restore(long offset, long timeMs, Restore restore) {
+    private Result<RouteChange> restore(long offset, long timeMs, Restore restore) {
         for (PlanVersion version : versions) {
             if (version.revision() == restore.revision()) {
                 return addVersion(offset, timeMs, restore.audit(), version.plan());
             }
         }
-        return Rejected.of(
-                Reason.NOT_FOUND, "There is no version " + restore.revision() + " of the routes");
+        return new Result.Rejected<>(
+                Result.Kind.NOT_FOUND,
+                "There is no version " + restore.revision() + " of the routes");
     }
 
-    private GatewayOutcome addVersion(long offset, long timeMs, AuditInfo audit, RoutePlan plan) {
+    private Result<RouteChange> addVersion(
+            long offset, long timeMs, AuditInfo audit, RoutePlan plan) {
         if (plan.routes().size() > GatewayLimits.MAX_ROUTES) {
-            return Rejected.of(
-                    Reason.LIMIT,
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
                     "Too many routes: %d, allowed: %d"
                             .formatted(plan.routes().size(), GatewayLimits.MAX_ROUTES));
         }
@@ -123,7 +123,8 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         }
         changed = true;
         PlanDiff change = PlanDiff.between(previous.plan(), plan);
-        return new Done(created, change.added(), change.changed(), change.removed());
+        return new Result.Applied<>(
+                new RouteChange(created, change.added(), change.changed(), change.removed()));
     }
 
     @Override

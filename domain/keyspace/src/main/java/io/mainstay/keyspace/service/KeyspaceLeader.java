@@ -1,12 +1,12 @@
 package io.mainstay.keyspace.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.RpcResponses;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.Replica;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.keyspace.command.KeyspaceCommand;
 import io.mainstay.keyspace.state.CommandOutcome;

@@ -7,6 +7,8 @@ import io.mainstay.common.memory.PoolKind;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.ReadBarrier;
+import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -55,7 +57,7 @@ final class KeyspaceNode implements KeyspaceService {
     final MemoryPool buffers;
 
     private final Clock clock;
-    private final KeyspaceReadBarrier barrier;
+    private final ReadBarrier barrier;
     private final LongAdder expiredKeys = new LongAdder();
     private final LongAdder evictedKeys = new LongAdder();
     private volatile @Nullable KeyspaceReplica replica;
@@ -74,7 +76,14 @@ final class KeyspaceNode implements KeyspaceService {
                         memory.pool(PoolKind.REDIS_SUBSCRIPTIONS),
                         memory.pool(PoolKind.REDIS_MESSAGES));
         buffers = memory.pool(PoolKind.REDIS_COMMANDS);
-        barrier = new KeyspaceReadBarrier(this::servingReplica, clock);
+        barrier =
+                new ReadBarrier(
+                        WithoutQuorum.RETRY,
+                        () ->
+                                servingReplica() instanceof KeyspaceReplica serving
+                                        ? serving.group
+                                        : null,
+                        clock);
         leaderSeenAt = clock.nanoTime();
     }
 
@@ -119,7 +128,7 @@ final class KeyspaceNode implements KeyspaceService {
         if (present == null || present.group.hasLiveLeader()) {
             leaderSeenAt = now;
         }
-        if (isDiverged() || now - leaderSeenAt > KeyspaceReadBarrier.TIMEOUT_NANOS) {
+        if (isDiverged() || now - leaderSeenAt > WithoutQuorum.RETRY.timeout().toNanos()) {
             // These clients would wait in vain, while other nodes could serve them.
             blocked.failAll(isDiverged() ? ClusterErrors.DIVERGED : ClusterErrors.NO_QUORUM);
             Runnable drop =
@@ -164,7 +173,12 @@ final class KeyspaceNode implements KeyspaceService {
             done.accept(ClusterErrors.DIVERGED);
         } else {
             host.requestGroup();
-            barrier.await(isCurrent -> done.accept(isCurrent ? Reply.OK : timeoutError()));
+            barrier.await(
+                    freshness ->
+                            done.accept(
+                                    freshness == ReadBarrier.Freshness.CURRENT
+                                            ? Reply.OK
+                                            : timeoutError()));
         }
     }
 

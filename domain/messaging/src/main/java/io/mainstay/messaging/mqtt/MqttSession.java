@@ -3,7 +3,7 @@ package io.mainstay.messaging.mqtt;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.runtime.Result;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors.Kind;

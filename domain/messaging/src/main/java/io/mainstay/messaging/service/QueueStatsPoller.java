@@ -1,5 +1,7 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.kernel.rpc.PagedGather;
+import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.QueueStats;
@@ -14,8 +16,7 @@ import java.util.function.Supplier;
 /// Polls the queue stats of the other nodes, and serves those of this node. Thread-safe.
 final class QueueStatsPoller {
 
-    private final PeerRpc rpc;
-    private final RpcMethod<Long, QueueStatsPage> rpcType;
+    private final PagedGather<Long, QueueStatsPage> gather;
 
     private final BiConsumer<Integer, Map<Long, QueueStats>> listener;
 
@@ -28,8 +29,15 @@ final class QueueStatsPoller {
             Supplier<SortedMap<Long, QueueStats>> localStats,
             BiConsumer<Integer, Map<Long, QueueStats>> listener) {
         this.listener = listener;
-        this.rpc = rpc;
-        this.rpcType = rpcType;
+        this.gather =
+                new PagedGather<>(
+                        rpc,
+                        rpcType,
+                        -1L,
+                        pages ->
+                                pages.getLast().more()
+                                        ? pages.getLast().byQueue().lastKey()
+                                        : null);
         rpc.serve(
                 rpcType,
                 (node, afterId, done) -> done.accept(QueueStatsPage.of(localStats.get(), afterId)));
@@ -37,25 +45,16 @@ final class QueueStatsPoller {
 
     /// Polls all other nodes. Called every few seconds.
     void refresh() {
-        rpc.transport().others().forEach(node -> fetchPage(node, -1, new TreeMap<>()));
+        for (int node : gather.rpc().transport().others()) {
+            var _ = gather.from(node).thenAccept(this::report);
+        }
     }
 
-    private void fetchPage(int node, long afterId, SortedMap<Long, QueueStats> collected) {
-        rpc.call(
-                node,
-                rpcType,
-                afterId,
-                response -> {
-                    if (response.isEmpty()) {
-                        listener.accept(node, Map.of());
-                        return;
-                    }
-                    collected.putAll(response.get().byQueue());
-                    if (response.get().more()) {
-                        fetchPage(node, collected.lastKey(), collected);
-                    } else {
-                        listener.accept(node, collected);
-                    }
-                });
+    private void report(NodePages<QueueStatsPage> node) {
+        Map<Long, QueueStats> stats = new TreeMap<>();
+        if (node.isComplete()) {
+            node.pages().forEach(page -> stats.putAll(page.byQueue()));
+        }
+        listener.accept(node.node(), stats);
     }
 }

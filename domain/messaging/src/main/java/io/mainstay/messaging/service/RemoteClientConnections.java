@@ -2,6 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.kernel.rpc.PagedGather;
+import io.mainstay.kernel.rpc.PagedGather.NodePages;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.ClientConnections;
@@ -68,48 +70,26 @@ final class RemoteClientConnections {
 
     /// Fetches the connections of all other nodes that respond, ordered by node.
     CompletableFuture<List<ClientConnection>> fetchAll() {
-        CompletableFuture<List<ClientConnection>> all =
-                CompletableFuture.completedFuture(List.of());
-        for (int node :
-                rpc.transport().others().stream().filter(reachable::test).sorted().toList()) {
-            CompletableFuture<List<ClientConnection>> nodeConnections = new CompletableFuture<>();
-            fetchPage(node, "", new ArrayList<>(), nodeConnections);
-            all = all.thenCombine(nodeConnections, RemoteClientConnections::concat);
+        return new PagedGather<>(
+                        rpc,
+                        ConnectionPage.RPC,
+                        "",
+                        pages ->
+                                pages.getLast().more()
+                                        ? pages.getLast().clients().getLast().id()
+                                        : null)
+                .from(rpc.transport().others().stream().filter(reachable::test).toList())
+                .thenApply(this::connectionsOf);
+    }
+
+    private List<ClientConnection> connectionsOf(List<NodePages<ConnectionPage>> nodes) {
+        List<ClientConnection> all = new ArrayList<>();
+        for (NodePages<ConnectionPage> node : nodes) {
+            for (ConnectionPage page : node.pages()) {
+                page.clients().forEach(each -> all.add(new RemoteConnection(node.node(), each)));
+            }
         }
         return all;
-    }
-
-    private static List<ClientConnection> concat(
-            List<ClientConnection> first, List<ClientConnection> second) {
-        List<ClientConnection> both = new ArrayList<>(first);
-        both.addAll(second);
-        return both;
-    }
-
-    private void fetchPage(
-            int node,
-            String afterId,
-            List<ClientConnection> collected,
-            CompletableFuture<List<ClientConnection>> done) {
-        rpc.call(
-                node,
-                ConnectionPage.RPC,
-                afterId,
-                response -> {
-                    response.ifPresent(
-                            page ->
-                                    page.clients()
-                                            .forEach(
-                                                    snapshot ->
-                                                            collected.add(
-                                                                    new RemoteConnection(
-                                                                            node, snapshot))));
-                    if (response.isPresent() && response.get().more()) {
-                        fetchPage(node, response.get().clients().getLast().id(), collected, done);
-                    } else {
-                        done.complete(collected);
-                    }
-                });
     }
 
     /// A snapshot of a connection to another node.

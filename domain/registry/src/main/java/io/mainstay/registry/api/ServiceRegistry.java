@@ -1,5 +1,7 @@
 package io.mainstay.registry.api;
 
+import io.mainstay.common.Result;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,35 +15,38 @@ import java.util.function.Consumer;
 /// thread.
 public interface ServiceRegistry {
 
+    /// The result of a change to an instance that does not exist.
+    Result<Long> NOT_FOUND = new Result.Rejected<>(Result.Kind.NOT_FOUND, "instance not found");
+
     void register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done);
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done);
 
     /// Registers an instance on behalf of another client, whose origin is unknown.
-    default void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
+    default void register(InstanceRegistration registration, Consumer<Result<Long>> done) {
         register(registration, ClientOrigin.UNKNOWN, done);
     }
 
-    void cancel(InstanceKey key, Consumer<ChangeOutcome> done);
+    void cancel(InstanceKey key, Consumer<Result<Long>> done);
 
     /// Sets an operator's status override; see [RegisteredInstance#status()]. Has no effect if the
     /// instance already has that status.
-    void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done);
+    void override(InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done);
 
     /// Removes the override and sets the owner's status to `declared`. Has no effect if there is no
     /// override.
     void clearOverride(
-            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done);
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<Result<Long>> done);
 
     /// Sets an operator's weight, which is kept when the owner registers again.
     ///
     /// @param weight 0 to 10,000, or [#OWNER_WEIGHT] to restore the owner's weight
-    void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done);
+    void overrideWeight(InstanceKey key, int weight, Consumer<Result<Long>> done);
 
     int OWNER_WEIGHT = -1;
 
     /// Adds or replaces metadata entries.
     void putMetadata(
-            InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done);
+            InstanceKey key, SortedMap<String, String> entries, Consumer<Result<Long>> done);
 
     /// Renews a lease (a heartbeat). Costs one volatile write and no raft log entry. `ownerStampMs`
     /// is 0 if the client sent none.
@@ -78,11 +83,11 @@ public interface ServiceRegistry {
     RegistryTotals totals();
 
     /// Turns eviction protection on or off. The operator's choice is written to the raft log.
-    void enableProtection(boolean enabled, Consumer<ChangeOutcome> done);
+    void enableProtection(boolean enabled, Consumer<Result<Long>> done);
 
     /// Resumes the suspended evictions of a service: its instances with an expired lease are
     /// evicted.
-    void releaseProtection(String namespace, String service, Consumer<ChangeOutcome> done);
+    void releaseProtection(String namespace, String service, Consumer<Result<Long>> done);
 
     /// Calls `listener` with the current view of `namespace` immediately, and again after each
     /// change until the subscription is closed.

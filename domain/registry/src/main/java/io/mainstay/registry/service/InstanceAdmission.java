@@ -1,8 +1,8 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapSize;
 import io.mainstay.common.memory.StoreMemory;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -25,7 +25,7 @@ final class InstanceAdmission {
 
     /// A change that reports its outcome to the given callback.
     interface Change {
-        void run(Consumer<ChangeOutcome> done);
+        void run(Consumer<Result<Long>> done);
     }
 
     InstanceAdmission(StoreMemory memory, RegistryViews views) {
@@ -33,7 +33,7 @@ final class InstanceAdmission {
         this.views = views;
     }
 
-    void admit(InstanceRegistration registration, Consumer<ChangeOutcome> done, Change change) {
+    void admit(InstanceRegistration registration, Consumer<Result<Long>> done, Change change) {
         RegisteredInstance added = InstanceTransitions.register(null, registration, 0, 0);
         RegisteredInstance existing = views.instance(registration.key()).orElse(null);
         long growth =
@@ -47,7 +47,7 @@ final class InstanceAdmission {
     void admitMetadata(
             InstanceKey key,
             Map<String, String> entries,
-            Consumer<ChangeOutcome> done,
+            Consumer<Result<Long>> done,
             Change change) {
         RegisteredInstance existing = views.instance(key).orElse(null);
         long growth = 0;
@@ -59,12 +59,11 @@ final class InstanceAdmission {
         admit(Math.max(0, growth), done, change);
     }
 
-    private void admit(long growth, Consumer<ChangeOutcome> done, Change change) {
+    private void admit(long growth, Consumer<Result<Long>> done, Change change) {
         String excess = memory.reserve(growth);
         if (excess != null) {
             done.accept(
-                    new ChangeOutcome.Rejected(
-                            ChangeOutcome.Reason.LIMIT, "Change rejected: " + excess + "."));
+                    new Result.Rejected<>(Result.Kind.LIMIT, "Change rejected: " + excess + "."));
             return;
         }
         change.run(

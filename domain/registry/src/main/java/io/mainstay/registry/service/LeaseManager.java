@@ -1,9 +1,9 @@
 package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseHolder;
@@ -55,7 +55,7 @@ final class LeaseManager {
     private final EvictionLogAggregator logAggregator = new EvictionLogAggregator();
     private final InstanceProbe probe;
     private final Function<InstanceKey, Optional<RegisteredInstance>> instances;
-    private final BiConsumer<Evict, Consumer<ChangeOutcome>> evict;
+    private final BiConsumer<Evict, Consumer<Result<Long>>> evict;
     private final ConcurrentHashMap<Integer, Boolean> ledGroups = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final PendingSessionEvictions pendingEvictions;
@@ -69,7 +69,7 @@ final class LeaseManager {
             ProtectionConfig config,
             InstanceProbe probe,
             Function<InstanceKey, Optional<RegisteredInstance>> instances,
-            BiConsumer<Evict, Consumer<ChangeOutcome>> evict) {
+            BiConsumer<Evict, Consumer<Result<Long>>> evict) {
         this.clock = clock;
         this.table = table;
         this.groupOf = groupOf;
@@ -259,8 +259,10 @@ final class LeaseManager {
                 new Evict(slot.key(), slot.registration()),
                 outcome -> {
                     switch (outcome) {
-                        case ChangeOutcome.Done _, ChangeOutcome.NotFound _ -> {}
-                        case ChangeOutcome.Rejected _, ChangeOutcome.Unknown _ -> {
+                        case Result.Applied<Long> _ -> {}
+                        case Result.Rejected<Long> missing
+                                when missing.kind() == Result.Kind.NOT_FOUND -> {}
+                        case Result.Rejected<Long> _, Result.Unknown<Long> _ -> {
                             events.add(
                                     () -> {
                                         logAggregator.onEvictionFailed(outcome.toString());

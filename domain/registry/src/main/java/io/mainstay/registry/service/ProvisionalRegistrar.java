@@ -1,10 +1,8 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Reason;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -51,7 +49,7 @@ final class ProvisionalRegistrar {
     private final LeaseTable table;
     private final RegistryViews views;
     private final Function<ServiceName, ServiceInstancesView> visibleView;
-    private final BiConsumer<Register, Consumer<ChangeOutcome>> submit;
+    private final BiConsumer<Register, Consumer<Result<Long>>> submit;
     private final Map<Integer, ProvisionalInstanceOverlay> byGroup = new ConcurrentHashMap<>();
     private final Set<InstanceKey> pending = ConcurrentHashMap.newKeySet();
     private long lastCheckAt;
@@ -66,7 +64,7 @@ final class ProvisionalRegistrar {
             LeaseTable table,
             RegistryViews views,
             Function<ServiceName, ServiceInstancesView> visibleView,
-            BiConsumer<Register, Consumer<ChangeOutcome>> submit) {
+            BiConsumer<Register, Consumer<Result<Long>>> submit) {
         this.clock = clock;
         this.groups = groups;
         this.isolation = isolation;
@@ -126,7 +124,7 @@ final class ProvisionalRegistrar {
     /// Handles a registration if the node is isolated, and calls `done`. Returns false if the
     /// caller must propose it as usual.
     boolean register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         int group = groupOf(ServiceName.of(key));
         ProvisionalInstanceOverlay overlay = byGroup.get(group);
@@ -148,15 +146,15 @@ final class ProvisionalRegistrar {
         return true;
     }
 
-    private static Rejected unavailable(String reason) {
-        return new Rejected(Reason.UNAVAILABLE, reason);
+    private static Result.Rejected<Long> unavailable(String reason) {
+        return new Result.Rejected<>(Result.Kind.UNAVAILABLE, reason);
     }
 
     private void accept(
             RaftGroup group,
             ProvisionalInstanceOverlay overlay,
             InstanceRegistration registration,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         group.execute(
                 () -> {
@@ -171,7 +169,7 @@ final class ProvisionalRegistrar {
                             key,
                             group.name());
                     done.accept(
-                            new ChangeOutcome.Done(
+                            new Result.Applied<>(
                                     visibleView.apply(ServiceName.of(key)).revision()));
                 },
                 () ->
@@ -182,7 +180,7 @@ final class ProvisionalRegistrar {
 
     /// Removes a provisional instance. Returns true, and calls `done`, if the instance existed only
     /// on this node.
-    boolean cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    boolean cancel(InstanceKey key, Consumer<Result<Long>> done) {
         ServiceName name = ServiceName.of(key);
         ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
         if (overlay == null || !overlay.contains(key) || pending.contains(key)) {
@@ -195,7 +193,7 @@ final class ProvisionalRegistrar {
             remove(groupOf(name), key, () -> {});
             return false;
         }
-        remove(groupOf(name), key, () -> done.accept(new ChangeOutcome.Done(committed.revision())));
+        remove(groupOf(name), key, () -> done.accept(new Result.Applied<>(committed.revision())));
         return true;
     }
 
@@ -248,14 +246,10 @@ final class ProvisionalRegistrar {
                 new Register(InstanceRegistration.of(instance)),
                 outcome -> {
                     pending.remove(key);
-                    boolean retry =
-                            outcome instanceof ChangeOutcome.Unknown
-                                    || outcome instanceof Rejected refused
-                                            && refused.reason() == Reason.UNAVAILABLE;
-                    if (retry) {
+                    if (outcome.isRetriable()) {
                         return;
                     }
-                    if (outcome instanceof Rejected rejected) {
+                    if (outcome instanceof Result.Rejected<Long> rejected) {
                         LOG.warn(
                                 "Provisional registration of {} was rejected by the cluster and is removed: {}",
                                 key,

@@ -21,6 +21,7 @@ import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.balance.ClientBalancer;
@@ -132,7 +133,10 @@ public final class RegistryDomain implements Domain {
         context.services()
                 .register(
                         RegistryReadBarrier.class,
-                        new RegistryReadBarrier(context.platform().clock(), registryGroups));
+                        new RegistryReadBarrier(
+                                context.platform().clock(),
+                                registryGroups,
+                                context.services().get(ServiceRuntime.class)));
     }
 
     /// Returns this node's load, unless it should neither take nor redirect clients.

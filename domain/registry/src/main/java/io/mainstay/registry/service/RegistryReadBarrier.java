@@ -1,13 +1,17 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.ReadBarrier;
+import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceName;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -15,19 +19,25 @@ import java.util.function.Consumer;
 /// Confirms with the leaders that this node's views are current. For protocols whose clients send
 /// no revision, and would replace their list with an older one. Thread-safe.
 ///
-/// A callback receives false if there is no confirmation within two seconds. It may run on an apply
+/// A callback receives false if the barrier [fails][WithoutQuorum#FAIL]. It may run on an apply
 /// thread, and must not block.
 public final class RegistryReadBarrier {
 
     private final Clock clock;
     private final RegistryGroups groups;
 
-    /// The start of the last successful barrier, by raft group.
-    private final Map<Integer, Long> confirmedNanos = new ConcurrentHashMap<>();
+    /// By raft group id.
+    private final Map<Integer, ReadBarrier> barriers = new HashMap<>();
 
-    public RegistryReadBarrier(Clock clock, RegistryGroups groups) {
+    public RegistryReadBarrier(Clock clock, RegistryGroups groups, ServiceRuntime runtime) {
         this.clock = clock;
         this.groups = groups;
+        groups.all()
+                .forEach(
+                        group ->
+                                barriers.put(
+                                        group.id(),
+                                        runtime.readBarrier(WithoutQuorum.FAIL, group)));
     }
 
     /// Waits until the view of a service has every change that was acknowledged more than `maxAge`
@@ -55,17 +65,12 @@ public final class RegistryReadBarrier {
     }
 
     private void await(RaftGroup group, Duration maxAge, Consumer<Boolean> done) {
-        long now = clock.nanoTime();
         if (isCurrent(group, maxAge)) {
             done.accept(true);
-            return;
+        } else {
+            barrierOf(group)
+                    .await(freshness -> done.accept(freshness == ReadBarrier.Freshness.CURRENT));
         }
-        group.awaitReadable(
-                () -> {
-                    confirmedNanos.put(group.id(), now);
-                    done.accept(true);
-                },
-                _ -> done.accept(false));
     }
 
     /// Returns whether [#await] would succeed immediately.
@@ -74,10 +79,9 @@ public final class RegistryReadBarrier {
     }
 
     private boolean isCurrent(RaftGroup group, Duration maxAge) {
-        Long confirmed = confirmedNanos.get(group.id());
+        ReadBarrier barrier = barrierOf(group);
         // The only replica cannot fall behind once it has replayed its log.
-        return confirmed != null
-                && (!group.isReplicated() || clock.nanoTime() - confirmed < maxAge.toNanos());
+        return group.isReplicated() ? barrier.isConfirmedWithin(maxAge) : barrier.hasCaughtUp();
     }
 
     /// Returns the Unix time of the service's raft group, on which all nodes agree within milliseconds.
@@ -88,5 +92,10 @@ public final class RegistryReadBarrier {
 
     private RaftGroup groupOf(ServiceName name) {
         return groups.group(groups.groupOf(name.namespace(), name.service()));
+    }
+
+    private ReadBarrier barrierOf(RaftGroup group) {
+        return Check.present(
+                barriers.get(group.id()), "%s is not a group of the registry", group.name());
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
@@ -15,12 +16,8 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Reason;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
@@ -104,7 +101,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private final Map<Integer, RegistryMachine> machines = new ConcurrentHashMap<>();
     private final List<Threads.Handle> running = new ArrayList<>();
     private volatile @Nullable LeaseRpcService leaseRpc;
-    private volatile Map<Integer, CommandWriter<ChangeOutcome>> writers = Map.of();
+    private volatile Map<Integer, CommandWriter<Result<Long>>> writers = Map.of();
 
     private RegistryService(
             Platform platform,
@@ -228,7 +225,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                                         .status()
                                         .leader());
         Check.that(writers.isEmpty(), "The registry is already started");
-        Map<Integer, CommandWriter<ChangeOutcome>> created = new HashMap<>();
+        Map<Integer, CommandWriter<Result<Long>>> created = new HashMap<>();
         for (RaftGroup group : groups.all()) {
             created.put(
                     group.id(),
@@ -275,11 +272,11 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     public void register(
             InstanceRegistration registration,
             ClientOrigin origin,
-            Consumer<ChangeOutcome> callback) {
+            Consumer<Result<Long>> callback) {
         InstanceKey key = registration.key();
-        Consumer<ChangeOutcome> done =
+        Consumer<Result<Long>> done =
                 outcome -> {
-                    LeaseSlot slot = outcome instanceof ChangeOutcome.Done ? table.find(key) : null;
+                    LeaseSlot slot = outcome.isApplied() ? table.find(key) : null;
                     if (slot != null) {
                         leaseManager.onHeartbeat(slot, origin);
                     }
@@ -289,8 +286,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         int count = table.size() + table.persistent().size();
         if (count >= max && instance(key).isEmpty()) {
             done.accept(
-                    new Rejected(
-                            Reason.LIMIT,
+                    new Result.Rejected<>(
+                            Result.Kind.LIMIT,
                             "Registration rejected: the registry has %d instances, and registry.max-instances is %d."
                                     .formatted(count, max)));
             return;
@@ -300,7 +297,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     private void registerAdmitted(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
                 && !views.isUsed(key.namespace())) {
@@ -319,16 +316,17 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// not in the state machine, so that a log written before the naming rule existed still
     /// produces the same state.
     private void registerInNewNamespace(
-            InstanceRegistration registration, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, Consumer<Result<Long>> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID, "A namespace must have " + NamespaceName.RULE + "."));
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
+                            "A namespace must have " + NamespaceName.RULE + "."));
         } else if (!namespaceLimiter.tryAcquire(namespace, views::usedNamespaces)) {
             done.accept(
-                    new Rejected(
-                            Reason.LIMIT,
+                    new Result.Rejected<>(
+                            Result.Kind.LIMIT,
                             "Registration rejected: the limit of %d namespaces besides 'default' is reached."
                                     .formatted(config.limits().maxNamespaces())));
         } else {
@@ -344,39 +342,39 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
-    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         if (!provisional.cancel(key, done)) {
             submit(key, new Cancel(key), true, done);
         }
     }
 
     /// Cancels an instance, unless it has registered again since `seen`.
-    public void cancelIfCurrent(RegisteredInstance seen, Consumer<ChangeOutcome> done) {
+    public void cancelIfCurrent(RegisteredInstance seen, Consumer<Result<Long>> done) {
         long registration = Math.max(0, seen.registration());
         submit(seen.key(), new RegistryCommand.Evict(seen.key(), registration), true, done);
     }
 
     @Override
     public void override(
-            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done) {
         submit(null, key, new RegistryCommand.Override(key, status), done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<Result<Long>> done) {
         submit(null, key, new ClearOverride(key, declared), done);
     }
 
     @Override
-    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
+    public void overrideWeight(InstanceKey key, int weight, Consumer<Result<Long>> done) {
         String error = weight == OWNER_WEIGHT ? null : RegistryLimits.validateWeight(weight);
         submit(error, key, new RegistryCommand.OverrideWeight(key, weight), done);
     }
 
     @Override
     public void putMetadata(
-            InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+            InstanceKey key, SortedMap<String, String> entries, Consumer<Result<Long>> done) {
         String error = RegistryLimits.validate("metadata", entries);
         admission.admitMetadata(
                 key,
@@ -386,19 +384,21 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
-    public void enableProtection(boolean enabled, Consumer<ChangeOutcome> done) {
+    public void enableProtection(boolean enabled, Consumer<Result<Long>> done) {
         submit(PROTECTION_GROUP, new EnableProtection(enabled), false, done);
     }
 
     @Override
-    public void releaseProtection(String namespace, String service, Consumer<ChangeOutcome> done) {
+    public void releaseProtection(String namespace, String service, Consumer<Result<Long>> done) {
         if (!view(namespace).services().containsKey(service)) {
-            done.accept(new ChangeOutcome.NotFound());
+            done.accept(ServiceRegistry.NOT_FOUND);
             return;
         }
         LeaseRpcService currentRpc = leaseRpc;
         if (currentRpc == null) {
-            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
         currentRpc.resumeEvictions(
@@ -406,9 +406,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                 succeeded ->
                         done.accept(
                                 succeeded
-                                        ? new ChangeOutcome.Done(revisionOf(namespace, service))
-                                        : new Rejected(
-                                                Reason.UNAVAILABLE,
+                                        ? new Result.Applied<>(revisionOf(namespace, service))
+                                        : new Result.Rejected<>(
+                                                Result.Kind.UNAVAILABLE,
                                                 "The leader for this service did not respond; try again.")));
     }
 
@@ -423,7 +423,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             RegisteredInstance seen,
             ServiceInstanceStatus declared,
             InstanceOverrides overrides,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         String error = RegistryLimits.validate("metadata", overrides.metadata());
         if (error == null && overrides.weight() != OWNER_WEIGHT) {
             error = RegistryLimits.validateWeight(overrides.weight());
@@ -432,7 +432,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         long revision = Math.max(0, seen.revision());
         var amend = new RegistryCommand.Amend(seen.key(), revision, declared, overrides);
         if (error != null) {
-            done.accept(new Rejected(Reason.INVALID, error));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, error));
         } else {
             admission.admitMetadata(
                     seen.key(),
@@ -445,7 +445,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// Sets some of a service's settings, which only its protocol interprets. An empty value removes
     /// the entry. Settings are kept while the service has no instances.
     public void putSettings(
-            ServiceName name, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+            ServiceName name, SortedMap<String, String> entries, Consumer<Result<Long>> done) {
         submit(
                 RegistryLimits.validate("service settings", entries),
                 new InstanceKey(name.namespace(), name.service(), "*"),
@@ -480,9 +480,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             @Nullable String error,
             InstanceKey key,
             RegistryCommand command,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         if (error != null) {
-            done.accept(new Rejected(Reason.INVALID, error));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, error));
         } else {
             submit(key, command, false, done);
         }
@@ -492,10 +492,10 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             InstanceKey key,
             RegistryCommand command,
             boolean freesSpace,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         String error = RegistryLimits.validate(key);
         if (error != null) {
-            done.accept(new Rejected(Reason.INVALID, error));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, error));
             return;
         }
         submit(groups.groupOf(key.namespace(), key.service()), command, freesSpace, done);
@@ -503,33 +503,32 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     /// Proposes an eviction as this leader's own decision. It has no effect if leadership has
     /// moved.
-    private void proposeEviction(RegistryCommand.Evict evict, Consumer<ChangeOutcome> done) {
+    private void proposeEviction(RegistryCommand.Evict evict, Consumer<Result<Long>> done) {
         int group = groups.groupOf(evict.key().namespace(), evict.key().service());
-        CommandWriter<ChangeOutcome> writer = writers.get(group);
+        CommandWriter<Result<Long>> writer = writers.get(group);
         if (writer == null) {
-            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        writer.writeAsLeader(encode(evict, true), result -> done.accept(outcomeOf(result)));
+        writer.writeAsLeader(encode(evict, true), result -> done.accept(Result.flatten(result)));
     }
 
     private void submit(
-            int group, RegistryCommand command, boolean freesSpace, Consumer<ChangeOutcome> done) {
-        CommandWriter<ChangeOutcome> writer = writers.get(group);
+            int group, RegistryCommand command, boolean freesSpace, Consumer<Result<Long>> done) {
+        CommandWriter<Result<Long>> writer = writers.get(group);
         if (writer == null) {
-            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        writer.write(encode(command, freesSpace), result -> done.accept(outcomeOf(result)));
+        writer.write(encode(command, freesSpace), result -> done.accept(Result.flatten(result)));
     }
 
     private static EncodedCommand encode(RegistryCommand command, boolean freesSpace) {
         return EncodedCommand.of(RegistryCommand.CODEC, command, freesSpace);
-    }
-
-    private static ChangeOutcome outcomeOf(Result<ChangeOutcome> result) {
-        return result.orElse(
-                message -> new Rejected(Reason.UNAVAILABLE, message), ChangeOutcome.Unknown::new);
     }
 
     @Override

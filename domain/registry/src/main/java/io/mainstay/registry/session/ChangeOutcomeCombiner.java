@@ -1,6 +1,6 @@
 package io.mainstay.registry.session;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,52 +10,53 @@ import java.util.function.Consumer;
 
 /// Combines the outcomes of several changes into one: the highest revision if all succeeded,
 /// otherwise one of the failures. Thread-safe.
-public final class ChangeOutcomeCombiner implements Consumer<ChangeOutcome> {
+public final class ChangeOutcomeCombiner implements Consumer<Result<Long>> {
 
-    private final Consumer<ChangeOutcome> done;
+    private final Consumer<Result<Long>> done;
     private int remaining;
     private long revision;
-    private @Nullable ChangeOutcome failed;
+    private @Nullable Result<Long> failed;
 
     /// Applies `change` to each item, and reports the combined outcome. A missing instance counts as
     /// success.
     public static <T> void forEach(
             Collection<T> items,
-            BiConsumer<T, Consumer<ChangeOutcome>> change,
-            Consumer<ChangeOutcome> done) {
-        ChangeOutcome success = new ChangeOutcome.Done(0);
+            BiConsumer<T, Consumer<Result<Long>>> change,
+            Consumer<Result<Long>> done) {
+        Result<Long> success = new Result.Applied<>(0L);
         ChangeOutcomeCombiner combiner = new ChangeOutcomeCombiner(items.size() + 1, done);
         for (T item : items) {
             change.accept(
                     item,
                     outcome ->
                             combiner.accept(
-                                    outcome instanceof ChangeOutcome.NotFound ? success : outcome));
+                                    outcome.isRejectedAs(Result.Kind.NOT_FOUND)
+                                            ? success
+                                            : outcome));
         }
         combiner.accept(success);
     }
 
     /// @param count number of changes, at least 1
-    ChangeOutcomeCombiner(int count, Consumer<ChangeOutcome> done) {
+    ChangeOutcomeCombiner(int count, Consumer<Result<Long>> done) {
         this.remaining = count;
         this.done = done;
     }
 
     @Override
-    public void accept(ChangeOutcome outcome) {
-        ChangeOutcome combined;
+    public void accept(Result<Long> outcome) {
+        Result<Long> combined;
         synchronized (this) {
-            switch (outcome) {
-                case ChangeOutcome.Done(long doneRevision) ->
-                        revision = Math.max(revision, doneRevision);
-                case ChangeOutcome.NotFound _, ChangeOutcome.Rejected _, ChangeOutcome.Unknown _ ->
-                        failed = outcome;
+            if (outcome instanceof Result.Applied(Long applied)) {
+                revision = Math.max(revision, applied);
+            } else {
+                failed = outcome;
             }
             if (--remaining > 0) {
                 return;
             }
-            ChangeOutcome failure = failed;
-            combined = failure == null ? new ChangeOutcome.Done(revision) : failure;
+            Result<Long> failure = failed;
+            combined = failure == null ? new Result.Applied<>(revision) : failure;
         }
         done.accept(combined);
     }

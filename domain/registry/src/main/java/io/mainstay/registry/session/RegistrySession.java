@@ -1,6 +1,6 @@
 package io.mainstay.registry.session;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -129,15 +129,14 @@ public final class RegistrySession {
     ///
     /// @param registration must have this session's client as its holder, and the session's lease
     ///     terms
-    public void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
+    public void register(InstanceRegistration registration, Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         boolean first;
         boolean mayAdopt;
         synchronized (this) {
             if (ended) {
                 done.accept(
-                        new ChangeOutcome.Rejected(
-                                ChangeOutcome.Reason.UNAVAILABLE, "The session has ended."));
+                        new Result.Rejected<>(Result.Kind.UNAVAILABLE, "The session has ended."));
                 return;
             }
             first = desired.put(key, registration) == null;
@@ -153,7 +152,7 @@ public final class RegistrySession {
                     synchronized (this) {
                         removePending(key);
                         if (first
-                                && outcome instanceof ChangeOutcome.Rejected
+                                && outcome instanceof Result.Rejected<Long>
                                 && desired.remove(key, registration)) {
                             manager.unassign(key, this);
                         }
@@ -188,7 +187,7 @@ public final class RegistrySession {
         return isTakenOver;
     }
 
-    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         synchronized (this) {
             desired.remove(key);
             pending.merge(key, 1, Integer::sum);
@@ -206,7 +205,7 @@ public final class RegistrySession {
     /// without a grace period.
     ///
     /// @param done called once, with a failure if any instance could not be updated
-    public void drain(Consumer<ChangeOutcome> done) {
+    public void drain(Consumer<Result<Long>> done) {
         List<InstanceRegistration> drained = new ArrayList<>();
         boolean mayAdopt;
         synchronized (this) {
@@ -219,7 +218,7 @@ public final class RegistrySession {
             desired.keySet().forEach(key -> pending.merge(key, 1, Integer::sum));
         }
         if (drained.isEmpty()) {
-            done.accept(new ChangeOutcome.Done(0));
+            done.accept(new Result.Applied<>(0L));
             return;
         }
         ChangeOutcomeCombiner combiner = new ChangeOutcomeCombiner(drained.size(), done);

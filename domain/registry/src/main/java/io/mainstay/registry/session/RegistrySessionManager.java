@@ -1,8 +1,8 @@
 package io.mainstay.registry.session;
 
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Secrets;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -198,13 +198,13 @@ public final class RegistrySessionManager {
             InstanceRegistration registration,
             ClientOrigin origin,
             boolean mayAdopt,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         Optional<RegisteredInstance> existing = findUnchanged(registration);
         if (mayAdopt
                 && existing.isPresent()
                 && !needsOwnerStamp(existing.get(), registration)
                 && renew(registration.key(), origin)) {
-            done.accept(new ChangeOutcome.Done(existing.get().revision()));
+            done.accept(new Result.Applied<>(existing.get().revision()));
         } else {
             registry.register(
                     isBehindOtherClient(registration)
@@ -231,7 +231,7 @@ public final class RegistrySessionManager {
                 .isPresent();
     }
 
-    void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         registry.cancel(key, done);
     }
 }

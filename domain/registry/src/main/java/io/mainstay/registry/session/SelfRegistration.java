@@ -1,6 +1,6 @@
 package io.mainstay.registry.session;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -46,9 +46,9 @@ public final class SelfRegistration {
         registry.register(
                 registration,
                 outcome -> {
-                    isRegistered = outcome instanceof ChangeOutcome.Done;
-                    if (outcome instanceof ChangeOutcome.Rejected(var reason, String why)
-                            && reason != ChangeOutcome.Reason.UNAVAILABLE
+                    isRegistered = outcome.isApplied();
+                    if (outcome instanceof Result.Rejected(var reason, String why)
+                            && reason.kind() != Result.Kind.UNAVAILABLE
                             && !hasWarned) {
                         hasWarned = true;
                         LOG.warn("Cannot register {}: {}", registration.key(), why);

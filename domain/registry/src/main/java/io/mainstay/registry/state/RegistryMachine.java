@@ -1,18 +1,15 @@
 package io.mainstay.registry.state;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Done;
-import io.mainstay.registry.api.ChangeOutcome.NotFound;
-import io.mainstay.registry.api.ChangeOutcome.Reason;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryConflict;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.ServiceInstanceStatus;
@@ -49,7 +46,7 @@ import java.util.function.Predicate;
 /// A service exists as long as it has instances, and its revision is the raft offset of its last
 /// change. Each publish passes the changes since the previous one to the [AppliedChanges.Sink], so
 /// a batch of many commands produces one view.
-public final class RegistryMachine implements StateMachine<RegistryCommand, ChangeOutcome> {
+public final class RegistryMachine implements StateMachine<RegistryCommand, Result<Long>> {
     private final AppliedChanges.Sink sink;
     private final StringPool stringPool = new StringPool();
     private final TreeMap<ServiceName, RegisteredService> services = new TreeMap<>();
@@ -98,7 +95,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     }
 
     @java.lang.Override
-    public Applied<ChangeOutcome> apply(long offset, long timeMs, RegistryCommand command) {
+    public Applied<Result<Long>> apply(long offset, long timeMs, RegistryCommand command) {
         return Applied.of(
                 switch (command) {
                     case Register(InstanceRegistration registration) ->
@@ -120,14 +117,14 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                 });
     }
 
-    private ChangeOutcome register(long offset, long timeMs, InstanceRegistration registration) {
+    private Result<Long> register(long offset, long timeMs, InstanceRegistration registration) {
         RegisteredInstance before = find(registration.key());
         if (before != null
                 && before.lease().isPersistent()
                 && !registration.lease().isPersistent()) {
             // The proposer may not have seen it yet. The new lease would expire and remove it.
-            return new Rejected(
-                    Reason.INVALID,
+            return new Result.Rejected<>(
+                    Result.Kind.INVALID,
                     "Instance %s is persistent; deregister it first.".formatted(before.key()));
         }
         RegisteredInstance after =
@@ -135,113 +132,115 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);
     }
 
-    private ChangeOutcome cancel(long offset, long timeMs, InstanceKey key) {
+    private Result<Long> cancel(long offset, long timeMs, InstanceKey key) {
         RegisteredInstance before = find(key);
-        return before == null ? new NotFound() : remove(before, offset, timeMs);
+        return before == null ? ServiceRegistry.NOT_FOUND : remove(before, offset, timeMs);
     }
 
-    private ChangeOutcome evict(long offset, long timeMs, InstanceKey key, long registration) {
+    private Result<Long> evict(long offset, long timeMs, InstanceKey key, long registration) {
         RegisteredInstance before = find(key);
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         if (before.registration() > registration) {
-            return new Rejected(
-                    Reason.STALE,
+            return new Result.Rejected<>(
+                    RegistryConflict.STALE,
                     "Eviction rejected: %s registered again at offset %d, after the registration to evict (offset %d)."
                             .formatted(key, before.registration(), registration));
         }
         return remove(before, offset, timeMs);
     }
 
-    private ChangeOutcome override(
+    private Result<Long> override(
             long offset, long timeMs, InstanceKey key, ServiceInstanceStatus status) {
         RegisteredInstance before = find(key);
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         return before.status() == status
-                ? new Done(before.revision())
+                ? new Result.Applied<>(before.revision())
                 : modify(
                         InstanceTransitions.overrideStatus(before, status, offset, timeMs),
                         offset,
                         timeMs);
     }
 
-    private ChangeOutcome clearOverride(
+    private Result<Long> clearOverride(
             long offset, long timeMs, InstanceKey key, ServiceInstanceStatus declared) {
         RegisteredInstance before = find(key);
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         return before.override() == null
-                ? new Done(before.revision())
+                ? new Result.Applied<>(before.revision())
                 : modify(
                         InstanceTransitions.clearOverride(before, declared, offset, timeMs),
                         offset,
                         timeMs);
     }
 
-    private ChangeOutcome putMetadata(
+    private Result<Long> putMetadata(
             long offset, long timeMs, InstanceKey key, SortedMap<String, String> entries) {
         RegisteredInstance before = find(key);
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         SortedMap<String, String> merged = InstanceTransitions.merge(before.metadata(), entries);
         String error = RegistryLimits.validate("metadata", merged);
         return error != null
-                ? new Rejected(Reason.LIMIT, error)
+                ? new Result.Rejected<>(Result.Kind.LIMIT, error)
                 : modify(
                         InstanceTransitions.withMetadata(before, merged, offset, timeMs),
                         offset,
                         timeMs);
     }
 
-    private ChangeOutcome overrideWeight(long offset, long timeMs, InstanceKey key, int weight) {
+    private Result<Long> overrideWeight(long offset, long timeMs, InstanceKey key, int weight) {
         RegisteredInstance before = find(key);
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         boolean same =
                 weight == ServiceRegistry.OWNER_WEIGHT
                         ? !before.isWeightOverridden()
                         : before.isWeightOverridden() && before.weight() == weight;
         return same
-                ? new Done(before.revision())
+                ? new Result.Applied<>(before.revision())
                 : modify(
                         InstanceTransitions.overrideWeight(before, weight, offset, timeMs),
                         offset,
                         timeMs);
     }
 
-    private ChangeOutcome amend(long offset, long timeMs, Amend amend) {
+    private Result<Long> amend(long offset, long timeMs, Amend amend) {
         RegisteredInstance before = find(amend.key());
         if (before == null) {
-            return new NotFound();
+            return ServiceRegistry.NOT_FOUND;
         }
         if (before.revision() != amend.revision()) {
-            return new Rejected(
-                    Reason.STALE,
+            return new Result.Rejected<>(
+                    RegistryConflict.STALE,
                     "Instance %s was changed concurrently; try again.".formatted(amend.key()));
         }
         RegisteredInstance after =
                 InstanceTransitions.amend(
                         before, amend.declared(), amend.overrides(), offset, timeMs);
         String error = RegistryLimits.validate("metadata", after.metadata());
-        return error != null ? new Rejected(Reason.LIMIT, error) : modify(after, offset, timeMs);
+        return error != null
+                ? new Result.Rejected<>(Result.Kind.LIMIT, error)
+                : modify(after, offset, timeMs);
     }
 
-    private ChangeOutcome putSettings(long offset, long timeMs, PutSettings put) {
+    private Result<Long> putSettings(long offset, long timeMs, PutSettings put) {
         ServiceName name = new ServiceName(put.namespace(), put.service());
         ServiceSettingsTable after = settings.with(name, put.entries());
         String error = RegistryLimits.validate("service settings", after.of(name));
         if (error != null) {
-            return new Rejected(Reason.LIMIT, error);
+            return new Result.Rejected<>(Result.Kind.LIMIT, error);
         }
         if (after.bytes() > ServiceSettingsTable.MAX_BYTES) {
-            return new Rejected(
-                    Reason.LIMIT,
+            return new Result.Rejected<>(
+                    Result.Kind.LIMIT,
                     "The settings of all services exceed %d bytes; delete unused services."
                             .formatted(ServiceSettingsTable.MAX_BYTES));
         }
@@ -256,12 +255,12 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                     offset,
                     timeMs);
         }
-        return new Done(offset);
+        return new Result.Applied<>(offset);
     }
 
-    private ChangeOutcome enableProtection(long offset, boolean enabled) {
+    private Result<Long> enableProtection(long offset, boolean enabled) {
         protectionEnabled = enabled;
-        return new Done(offset);
+        return new Result.Applied<>(offset);
     }
 
     /// Imports the services that match `filter`, with their revisions, from a machine that is no
@@ -297,11 +296,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return service == null ? null : service.find(key.instanceId());
     }
 
-    private ChangeOutcome modify(RegisteredInstance after, long offset, long timeMs) {
+    private Result<Long> modify(RegisteredInstance after, long offset, long timeMs) {
         return put(Kind.MODIFIED, after, offset, timeMs);
     }
 
-    private ChangeOutcome put(Kind kind, RegisteredInstance after, long offset, long timeMs) {
+    private Result<Long> put(Kind kind, RegisteredInstance after, long offset, long timeMs) {
         ServiceName name = ServiceName.of(after.key());
         RegisteredService service = services.computeIfAbsent(name, _ -> new RegisteredService());
         long bytesBefore = service.heapBytes();
@@ -311,7 +310,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return recordChange(name, kind, after, offset, timeMs);
     }
 
-    private ChangeOutcome remove(RegisteredInstance before, long offset, long timeMs) {
+    private Result<Long> remove(RegisteredInstance before, long offset, long timeMs) {
         ServiceName name = ServiceName.of(before.key());
         RegisteredService service = Objects.requireNonNull(services.get(name));
         long bytesBefore = service.heapBytes();
@@ -324,11 +323,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return recordChange(name, Kind.DELETED, before, offset, timeMs);
     }
 
-    private ChangeOutcome recordChange(
+    private Result<Long> recordChange(
             ServiceName name, Kind kind, RegisteredInstance instance, long offset, long timeMs) {
         dirty.add(name);
         changes.add(new AppliedChanges.Entry(kind, instance, timeMs));
-        return new Done(offset);
+        return new Result.Applied<>(offset);
     }
 
     @java.lang.Override

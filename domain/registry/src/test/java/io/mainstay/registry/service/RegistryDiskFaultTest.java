@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
@@ -13,9 +14,6 @@ import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Done;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RenewOutcome;
@@ -74,7 +72,7 @@ class RegistryDiskFaultTest {
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();
         registry.start();
         registry.onListenersOpened();
-        assertThat(register(OLD)).isInstanceOf(Done.class);
+        assertThat(register(OLD)).isInstanceOf(Result.Applied.class);
     }
 
     @AfterEach
@@ -84,14 +82,14 @@ class RegistryDiskFaultTest {
         journal.close();
     }
 
-    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call)
+    private static Result<Long> awaitOutcome(Consumer<Consumer<Result<Long>>> call)
             throws Exception {
-        CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
         call.accept(outcome::complete);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
-    private ChangeOutcome register(InstanceKey key) throws Exception {
+    private Result<Long> register(InstanceKey key) throws Exception {
         return awaitOutcome(
                 done ->
                         registry.register(
@@ -109,33 +107,36 @@ class RegistryDiskFaultTest {
     void fullDiskRejectsRegistrationsButAcceptsCancellations() throws Exception {
         disk.full = true;
         // The full disk is detected on a write.
-        await().atMost(Duration.ofSeconds(60)).until(() -> register(NEW) instanceof Rejected);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> register(NEW) instanceof Result.Rejected<Long>);
         assertThat(register(RegistryTestData.key("ORDER", "newer")))
                 .isInstanceOfSatisfying(
-                        Rejected.class,
+                        Result.Rejected.class,
                         refused -> assertThat(refused.message()).contains("disk.watermark-bytes"));
         assertReadsStillWork();
-        assertThat(awaitOutcome(done -> registry.cancel(OLD, done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> registry.cancel(OLD, done)))
+                .isInstanceOf(Result.Applied.class);
         assertThat(registry.instance(OLD)).isEmpty();
         disk.full = false;
-        assertThat(register(OLD)).isInstanceOf(Done.class);
+        assertThat(register(OLD)).isInstanceOf(Result.Applied.class);
         assertReadsStillWork();
     }
 
     @Test
     void failedSyncRejectsWritesWithMessageButReadsContinue() throws Exception {
         disk.failsToSync = true;
-        assertThat(register(NEW)).isInstanceOf(ChangeOutcome.Unknown.class);
+        assertThat(register(NEW)).isInstanceOf(Result.Unknown.class);
         disk.failsToSync = false;
         // A retry proves nothing, because the OS may have dropped the pages that it could not
         // write.
         for (InstanceKey key : java.util.List.of(NEW, OLD)) {
             assertThat(register(key))
                     .isInstanceOfSatisfying(
-                            Rejected.class,
+                            Result.Rejected.class,
                             refused -> assertThat(refused.message()).contains("restarted"));
         }
-        assertThat(awaitOutcome(done -> registry.cancel(OLD, done))).isInstanceOf(Rejected.class);
+        assertThat(awaitOutcome(done -> registry.cancel(OLD, done)))
+                .isInstanceOf(Result.Rejected.class);
         assertReadsStillWork();
         close();
         open();

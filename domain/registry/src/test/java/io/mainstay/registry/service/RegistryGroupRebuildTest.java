@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
@@ -15,8 +16,6 @@ import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegistryView;
@@ -91,7 +90,7 @@ class RegistryGroupRebuildTest {
         registry.onListenersOpened();
         for (int i = 0; i < 60; i++) {
             InstanceKey key = RegistryTestData.key("S" + i % 6, "i" + i);
-            assertThat(register(key).get(60, TimeUnit.SECONDS)).isInstanceOf(Done.class);
+            assertThat(register(key).get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Applied.class);
             keys.add(key);
         }
     }
@@ -103,8 +102,8 @@ class RegistryGroupRebuildTest {
         journal.close();
     }
 
-    private CompletableFuture<ChangeOutcome> register(InstanceKey key) {
-        CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<Result<Long>> register(InstanceKey key) {
+        CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
         registry.register(
                 RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE),
                 outcome::complete);
@@ -141,10 +140,9 @@ class RegistryGroupRebuildTest {
         try (Subscription _ = registry.subscribe("default", seen::add)) {
             machines.get(broken - GroupKind.SERVICES.id(1)).breakOnce();
             InstanceKey late = RegistryTestData.key("S0", "late");
-            assertThat(register(late).get(60, TimeUnit.SECONDS))
-                    .isInstanceOf(ChangeOutcome.Unknown.class);
+            assertThat(register(late).get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Unknown.class);
             assertThat(register(RegistryTestData.key("S0", "later")).get(60, TimeUnit.SECONDS))
-                    .isInstanceOf(ChangeOutcome.Rejected.class);
+                    .isInstanceOf(Result.Rejected.class);
             assertThat(registry.view("default").services()).isEqualTo(before);
             // Advance the clock so far that the leases would soon expire unless restarted.
             clock.shiftNanos = TimeUnit.SECONDS.toNanos(80);
@@ -165,7 +163,7 @@ class RegistryGroupRebuildTest {
             assertThat(seen).allMatch(view -> view.services().size() == 6);
             assertThat(seen).allMatch(view -> view.service("S0").instances().size() >= 10);
             assertThat(register(RegistryTestData.key("S0", "later")).get(60, TimeUnit.SECONDS))
-                    .isInstanceOf(Done.class);
+                    .isInstanceOf(Result.Applied.class);
         }
         for (var service : before.entrySet()) {
             if (!service.getKey().equals("S0")) {

@@ -3,6 +3,7 @@ package io.mainstay.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
@@ -13,10 +14,6 @@ import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Done;
-import io.mainstay.registry.api.ChangeOutcome.NotFound;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
@@ -24,6 +21,7 @@ import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.session.RegistrySession;
@@ -97,14 +95,14 @@ class RegistryServiceTest {
         journal.close();
     }
 
-    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call)
+    private static Result<Long> awaitOutcome(Consumer<Consumer<Result<Long>>> call)
             throws Exception {
-        CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
         call.accept(outcome::complete);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
-    private ChangeOutcome register(InstanceKey key, LeaseTerms lease) throws Exception {
+    private Result<Long> register(InstanceKey key, LeaseTerms lease) throws Exception {
         InstanceRegistration registration =
                 RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease);
         return awaitOutcome(done -> registry.register(registration, done));
@@ -114,14 +112,14 @@ class RegistryServiceTest {
     void firstRegistrationCreatesNamespaceUpToLimit() throws Exception {
         assertThat(register(new InstanceKey("../x", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
-                        ChangeOutcome.Rejected.class,
+                        Result.Rejected.class,
                         refused ->
                                 assertThat(refused.message())
                                         .contains("A namespace must have 1 to 64"));
         int max = RegistryConfig.DEFAULT.limits().maxNamespaces();
-        List<CompletableFuture<ChangeOutcome>> together = new ArrayList<>();
+        List<CompletableFuture<Result<Long>>> together = new ArrayList<>();
         for (int i = 0; i < max + 20; i++) {
-            CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
+            CompletableFuture<Result<Long>> outcome = new CompletableFuture<>();
             registry.register(
                     RegistryTestData.registration(
                             new InstanceKey("n" + i, "A", "a"), ServiceInstanceStatus.UP, LONG),
@@ -129,16 +127,18 @@ class RegistryServiceTest {
             together.add(outcome);
         }
         int refused = 0;
-        for (CompletableFuture<ChangeOutcome> one : together) {
-            refused += one.get(60, TimeUnit.SECONDS) instanceof ChangeOutcome.Rejected ? 1 : 0;
+        for (CompletableFuture<Result<Long>> one : together) {
+            refused += one.get(60, TimeUnit.SECONDS) instanceof Result.Rejected<Long> ? 1 : 0;
         }
         assertThat(refused).isEqualTo(20);
         assertThat(registry.namespaces()).hasSize(max);
-        assertThat(register(new InstanceKey("n0", "B", "b"), LONG)).isInstanceOf(Done.class);
-        assertThat(register(RegistryTestData.key("B", "b"), LONG)).isInstanceOf(Done.class);
+        assertThat(register(new InstanceKey("n0", "B", "b"), LONG))
+                .isInstanceOf(Result.Applied.class);
+        assertThat(register(RegistryTestData.key("B", "b"), LONG))
+                .isInstanceOf(Result.Applied.class);
         assertThat(register(new InstanceKey("late", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
-                        ChangeOutcome.Rejected.class,
+                        Result.Rejected.class,
                         late -> assertThat(late.message()).contains("256 namespaces"));
     }
 
@@ -146,7 +146,7 @@ class RegistryServiceTest {
     void changeIsVisibleWhenAcknowledged() throws Exception {
         InstanceKey key = RegistryTestData.key("ORDER", "one:8080");
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.NOT_FOUND);
-        assertThat(register(key, LONG)).isInstanceOf(Done.class);
+        assertThat(register(key, LONG)).isInstanceOf(Result.Applied.class);
         assertThat(registry.instance(key)).isPresent();
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.RENEWED);
         assertThat(registry.renew(key, 5)).isEqualTo(RenewOutcome.STALE_REGISTRATION);
@@ -155,28 +155,30 @@ class RegistryServiceTest {
                                 done ->
                                         registry.override(
                                                 key, ServiceInstanceStatus.OUT_OF_SERVICE, done)))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
         assertThat(registry.view("default").statusCounts())
                 .containsOnlyKeys(ServiceInstanceStatus.OUT_OF_SERVICE);
-        assertThat(awaitOutcome(done -> registry.cancel(key, done))).isInstanceOf(Done.class);
-        assertThat(awaitOutcome(done -> registry.cancel(key, done))).isInstanceOf(NotFound.class);
+        assertThat(awaitOutcome(done -> registry.cancel(key, done)))
+                .isInstanceOf(Result.Applied.class);
+        assertThat(awaitOutcome(done -> registry.cancel(key, done)))
+                .isEqualTo(ServiceRegistry.NOT_FOUND);
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.NOT_FOUND);
         assertThat(registry.totals()).isEqualTo(new RegistryTotals(1, 3));
     }
 
     @Test
     void restartLosesNothingAndNeverServesEmptyView() throws Exception {
-        List<CompletableFuture<ChangeOutcome>> all = new ArrayList<>();
+        List<CompletableFuture<Result<Long>>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             InstanceKey key = RegistryTestData.key("S" + i % 20, "i" + i);
-            CompletableFuture<ChangeOutcome> one = new CompletableFuture<>();
+            CompletableFuture<Result<Long>> one = new CompletableFuture<>();
             registry.register(
                     RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG),
                     one::complete);
             all.add(one);
         }
-        for (CompletableFuture<ChangeOutcome> one : all) {
-            assertThat(one.get(60, TimeUnit.SECONDS)).isInstanceOf(Done.class);
+        for (CompletableFuture<Result<Long>> one : all) {
+            assertThat(one.get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Applied.class);
         }
         var before = registry.view("default").services();
         for (int restart = 0; restart < 2; restart++) {
@@ -200,7 +202,7 @@ class RegistryServiceTest {
     @Test
     void expiredLeaseIsEvictedAndSubscribersAreNotified() throws Exception {
         InstanceKey key = RegistryTestData.key("ORDER", "one");
-        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Done.class);
+        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Result.Applied.class);
         List<RegistryView> seen = Collections.synchronizedList(new ArrayList<>());
         try (Subscription _ = registry.subscribe("default", seen::add)) {
             await().atMost(Duration.ofSeconds(60)).until(() -> seen.getLast().services().isEmpty());
@@ -216,7 +218,7 @@ class RegistryServiceTest {
         close();
         start();
         InstanceKey key = RegistryTestData.key("ORDER", "one");
-        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Done.class);
+        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Result.Applied.class);
         await().during(Duration.ofSeconds(1))
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> registry.instance(key).isPresent());
@@ -228,7 +230,7 @@ class RegistryServiceTest {
     void oversizedOrInvalidInputIsRejectedWithMessage() throws Exception {
         assertThat(register(RegistryTestData.key("ORDER\n", "one"), LONG))
                 .isInstanceOfSatisfying(
-                        Rejected.class,
+                        Result.Rejected.class,
                         refused -> assertThat(refused.message()).contains("control"));
         TreeMap<String, String> many = new TreeMap<>();
         for (int i = 0; i <= 1_000; i++) {
@@ -237,13 +239,14 @@ class RegistryServiceTest {
         InstanceKey key = RegistryTestData.key("ORDER", "one");
         assertThat(awaitOutcome(done -> registry.putMetadata(key, many, done)))
                 .isInstanceOfSatisfying(
-                        Rejected.class, refused -> assertThat(refused.message()).contains("1001"));
+                        Result.Rejected.class,
+                        refused -> assertThat(refused.message()).contains("1001"));
     }
 
     @Test
     void protectionSwitchSurvivesRestart() throws Exception {
         assertThat(awaitOutcome(done -> registry.enableProtection(false, done)))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
         close();
         open();
         await().atMost(Duration.ofSeconds(60)).until(() -> !registry.protection().enabled());
@@ -259,11 +262,12 @@ class RegistryServiceTest {
         RegistrySession session =
                 sessions.open("a", "default", "", new RegistrySessionTerms(LONG, 0), connection);
         InstanceKey key = RegistryTestData.key("ORDERS", "a");
-        CompletableFuture<ChangeOutcome> registered = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> registered = new CompletableFuture<>();
         session.register(
                 RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG),
                 registered::complete);
-        assertThat(registered.orTimeout(60, TimeUnit.SECONDS).join()).isInstanceOf(Done.class);
+        assertThat(registered.orTimeout(60, TimeUnit.SECONDS).join())
+                .isInstanceOf(Result.Applied.class);
         session.onDisconnected(connection);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(key).isEmpty());
         assertThat(sessions.count()).isZero();
@@ -284,17 +288,18 @@ class RegistryServiceTest {
         InstanceKey forgotten = RegistryTestData.key("ORDERS", "forgotten");
         for (InstanceKey key : List.of(moved, forgotten)) {
             assertThat(awaitOutcome(done -> left.register(of("client", key), done)))
-                    .isInstanceOf(Done.class);
+                    .isInstanceOf(Result.Applied.class);
         }
         RegistrySession now = second.open("client", "default", "", terms, () -> {});
         assertThat(awaitOutcome(done -> now.register(of("client", moved), done)))
-                .isInstanceOf(Done.class);
+                .isInstanceOf(Result.Applied.class);
 
         left.onDisconnected(before);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(forgotten).isEmpty());
         assertThat(registry.instance(moved)).isPresent();
         // The evictions of one raft group are applied in order.
-        assertThat(awaitOutcome(done -> registry.cancel(moved, done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> registry.cancel(moved, done)))
+                .isInstanceOf(Result.Applied.class);
     }
 
     private static InstanceRegistration of(String client, InstanceKey key) {

@@ -1,11 +1,11 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.rpc.InProcessNodes;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseHolder;
@@ -116,7 +116,7 @@ final class SimulatedLeaseCluster {
                             _ -> Optional.empty(),
                             (evict, done) -> {
                                 log.add(evict);
-                                done.accept(new ChangeOutcome.Done(0));
+                                done.accept(new Result.Applied<>(0L));
                             });
             leases.start(rpc, () -> Map.copyOf(leaders), () -> voters);
             leaseRpc =

@@ -2,9 +2,9 @@ package io.mainstay.registry.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -47,8 +47,7 @@ class PersistentStateTest {
         apply(new RegistryCommand.Register(LEASED));
         assertThat(machine.writtenVersion()).isEqualTo(1);
         apply(new RegistryCommand.Register(PERSISTENT));
-        assertThat(apply(new RegistryCommand.Evict(KEY, 1)))
-                .isInstanceOf(ChangeOutcome.Rejected.class);
+        assertThat(apply(new RegistryCommand.Evict(KEY, 1))).isInstanceOf(Result.Rejected.class);
         assertThat(leases.find(KEY)).isNull();
         assertThat(leases.persistent()).containsExactly(KEY);
         assertThat(machine.writtenVersion()).isEqualTo(2);
@@ -61,12 +60,10 @@ class PersistentStateTest {
     @Test
     void leasedRegistrationDoesNotReplaceAPersistentInstance() {
         apply(new RegistryCommand.Register(PERSISTENT));
-        assertThat(apply(new RegistryCommand.Register(LEASED)))
-                .isInstanceOf(ChangeOutcome.Rejected.class);
+        assertThat(apply(new RegistryCommand.Register(LEASED))).isInstanceOf(Result.Rejected.class);
         assertThat(leases.persistent()).containsExactly(KEY);
         apply(new RegistryCommand.Cancel(KEY));
-        assertThat(apply(new RegistryCommand.Register(LEASED)))
-                .isInstanceOf(ChangeOutcome.Done.class);
+        assertThat(apply(new RegistryCommand.Register(LEASED))).isInstanceOf(Result.Applied.class);
     }
 
     @Test
@@ -86,7 +83,7 @@ class PersistentStateTest {
         assertThat(LEASED.matches(instance())).isTrue();
 
         assertThat(apply(new RegistryCommand.Amend(KEY, 1, ServiceInstanceStatus.UP, none)))
-                .isInstanceOf(ChangeOutcome.Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         apply(
                 new RegistryCommand.Amend(
                         KEY, instance().revision(), ServiceInstanceStatus.UP, none));
@@ -101,15 +98,15 @@ class PersistentStateTest {
         long accepted =
                 IntStream.range(0, 200)
                         .mapToObj(i -> putSetting("S" + i, large))
-                        .filter(ChangeOutcome.Done.class::isInstance)
+                        .filter(Result.Applied.class::isInstance)
                         .count();
         assertThat(accepted).isBetween(100L, ServiceSettingsTable.MAX_BYTES / large.length());
         putSetting("S0", "");
-        assertThat(putSetting("DB", large)).isInstanceOf(ChangeOutcome.Done.class);
+        assertThat(putSetting("DB", large)).isInstanceOf(Result.Applied.class);
         assertThat(machine.settings().of(ServiceName.of(KEY))).containsEntry("k", large);
     }
 
-    private ChangeOutcome putSetting(String service, String value) {
+    private Result<Long> putSetting(String service, String value) {
         return apply(
                 new RegistryCommand.PutSettings(
                         "default", service, new TreeMap<>(Map.of("k", value))));
@@ -119,9 +116,9 @@ class PersistentStateTest {
         return views.instance(KEY).orElseThrow();
     }
 
-    private ChangeOutcome apply(RegistryCommand command) {
+    private Result<Long> apply(RegistryCommand command) {
         offset++;
-        ChangeOutcome outcome =
+        Result<Long> outcome =
                 machine.apply(
                                 offset,
                                 offset,

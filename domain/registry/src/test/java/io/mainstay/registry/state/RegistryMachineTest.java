@@ -2,15 +2,13 @@ package io.mainstay.registry.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.ChangeOutcome.Done;
-import io.mainstay.registry.api.ChangeOutcome.NotFound;
-import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryConflict;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
@@ -68,23 +66,23 @@ class RegistryMachineTest {
                             1,
                             RegistryCommand.CODEC.encode(command));
             assertThat(read).isEqualTo(command);
-            ChangeOutcome outcome = machine.apply(offset, offset * 10, read).reply();
+            Result<Long> outcome = machine.apply(offset, offset * 10, read).reply();
             assertThat(replica.apply(offset, offset * 10, read).reply()).isEqualTo(outcome);
             boolean known = registrations.containsKey(key);
             boolean stale =
                     read instanceof Evict evict
                             && known
                             && registrations.getOrDefault(key, 0L) > evict.registration();
-            Class<?> expected =
+            Result.Reason expected =
                     stale
-                            ? Rejected.class
+                            ? RegistryConflict.STALE
                             : known || read instanceof Register || read instanceof EnableProtection
-                                    ? Done.class
-                                    : NotFound.class;
-            assertThat(outcome)
+                                    ? null
+                                    : Result.Kind.NOT_FOUND;
+            assertThat(outcome instanceof Result.Rejected<Long> rejected ? rejected.reason() : null)
                     .as("seed %d offset %d %s", seed, offset, read)
-                    .isInstanceOf(expected);
-            if (outcome instanceof Done) {
+                    .isEqualTo(expected);
+            if (outcome.isApplied()) {
                 switch (read) {
                     case Register(var registration) -> {
                         registrations.put(key, offset);

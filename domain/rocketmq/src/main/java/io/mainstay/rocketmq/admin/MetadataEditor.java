@@ -3,6 +3,7 @@ package io.mainstay.rocketmq.admin;
 import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.Result;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.GroupConfig;
 import io.mainstay.rocketmq.api.GroupMember;
@@ -12,7 +13,6 @@ import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicView;
 
@@ -99,12 +99,12 @@ public record MetadataEditor(AdminSession admin) {
                 () ->
                         switch (await(
                                 admin.user().namespace().groupSettings().change(group, changes))) {
-                            case SettingsOutcome.Done _ -> true;
-                            case SettingsOutcome.Invalid(String message) ->
-                                    throw BrokerException.invalid(message);
-                            case SettingsOutcome.Unavailable(String message) ->
-                                    throw BrokerException.unavailable(message);
-                            case SettingsOutcome.Unknown(String message) ->
+                            case Result.Applied<Result.Empty> _ -> true;
+                            case Result.Rejected(var reason, String message) ->
+                                    throw reason.kind() == Result.Kind.UNAVAILABLE
+                                            ? BrokerException.unavailable(message)
+                                            : BrokerException.invalid(message);
+                            case Result.Unknown(String message) ->
                                     throw new BrokerException(
                                             BrokerException.Reason.UNKNOWN, message);
                         });

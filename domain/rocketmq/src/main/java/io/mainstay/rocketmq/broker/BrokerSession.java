@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Result;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.BrokerException.Reason;
 import io.mainstay.rocketmq.api.ClientChannel;
@@ -26,7 +27,7 @@ import io.mainstay.topics.api.MessageId;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.QueueLocks;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -152,14 +153,14 @@ public final class BrokerSession {
     }
 
     /// Returns the changed topic, or throws the reason why there is none.
-    public static TopicView topicOf(TopicChangeOutcome outcome) {
+    public static TopicView topicOf(Result<TopicView> outcome) {
         return switch (outcome) {
-            case TopicChangeOutcome.Done(TopicView topic) -> topic;
-            case TopicChangeOutcome.Unknown(String message) ->
+            case Result.Applied(TopicView topic) -> topic;
+            case Result.Unknown(String message) ->
                     throw new BrokerException(Reason.UNKNOWN, message);
-            case TopicChangeOutcome.Rejected(var reason, String message) ->
+            case Result.Rejected(var reason, String message) ->
                     throw new BrokerException(
-                            switch (reason) {
+                            switch (TopicError.of(reason)) {
                                 case UNAVAILABLE, EXISTS -> Reason.UNAVAILABLE;
                                 case QUOTA_EXCEEDED -> Reason.DENIED;
                                 case NOT_FOUND -> Reason.NO_TOPIC;

@@ -2,9 +2,9 @@ package io.mainstay.rocketmq.pop;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;

@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
+
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,6 +14,6 @@ public interface AclStore {
 
     /// Adds and removes ACLs atomically. Adding an existing ACL or removing a missing one is not an
     /// error.
-    CompletableFuture<SettingsOutcome> change(
+    CompletableFuture<Result<Result.Empty>> change(
             Collection<KafkaAcl> added, Collection<KafkaAcl> removed);
 }

@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -16,7 +18,7 @@ public interface GroupOwnerStore {
     List<String> groupsOf(String user);
 
     /// @param user `null` removes the owner
-    CompletableFuture<SettingsOutcome> changeOwner(String group, @Nullable String user);
+    CompletableFuture<Result<Result.Empty>> changeOwner(String group, @Nullable String user);
 
     /// Waits until this node has every change that was made before the call.
     ///

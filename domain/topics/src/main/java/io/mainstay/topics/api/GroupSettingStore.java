@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -19,7 +21,8 @@ public interface GroupSettingStore {
     List<String> groups();
 
     /// @param changes a `null` value restores the default
-    CompletableFuture<SettingsOutcome> change(String group, Map<String, @Nullable String> changes);
+    CompletableFuture<Result<Result.Empty>> change(
+            String group, Map<String, @Nullable String> changes);
 
     /// Returns the effective value: the group's override, or the default.
     default String value(String group, GroupSetting setting) {

@@ -2,6 +2,7 @@ package io.mainstay.topics.api;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.CodedBy;
 
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public interface QuotaStore {
     QuotaSet current();
 
     /// Applies the changes atomically.
-    CompletableFuture<SettingsOutcome> change(List<Change> changes);
+    CompletableFuture<Result<Result.Empty>> change(List<Change> changes);
 
     /// @param value greater than 0; `null` removes the quota
     record Change(

@@ -1,5 +1,6 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.HeapLimit;
 
@@ -43,21 +44,20 @@ public interface TopicStore {
     SortedMap<Integer, String> remoteEndpoints(String head);
 
     /// Creates, alters or deletes a topic. Completes when this node has applied the change.
-    CompletableFuture<TopicChangeOutcome> change(TopicChange change);
+    CompletableFuture<Result<TopicView>> change(TopicChange change);
 
     /// Creates or grows a topic on the given nodes. Below format level 5 every partition is on all
     /// [data nodes][ReplicationStatus#dataNodes], and the cluster chooses the leaders.
     ///
     /// @param assignment the data nodes of each new partition, with the preferred leader first; empty
     ///     to let the cluster choose
-    CompletableFuture<TopicChangeOutcome> change(
-            TopicChange change, List<List<Integer>> assignment);
+    CompletableFuture<Result<TopicView>> change(TopicChange change, List<List<Integer>> assignment);
 
     /// Starts moving a raft group, with everything in it, to these nodes and keeps it there.
     ///
     /// @param partitions the partitions that request it, by topic name; all in that raft group
     /// @param nodes as many as the group has replicas, with the preferred leader first
-    CompletableFuture<TopicChangeOutcome> reassign(
+    CompletableFuture<Result<TopicView>> reassign(
             int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes);
 
     /// Transfers the leadership of a partition's raft group to its preferred leader.
@@ -66,7 +66,7 @@ public interface TopicStore {
     CompletableFuture<Boolean> electPreferredLeader(TopicView topic, int partition);
 
     /// Returns the outcome that a change would have, without applying it.
-    CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change);
+    CompletableFuture<Result<TopicView>> dryRun(TopicChange change);
 
     /// Returns a partition's offsets; `null` if it does not exist or this node is not its leader.
     @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition);

@@ -1,7 +1,7 @@
 package io.mainstay.topics.coordinator;
 
+
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -36,9 +36,7 @@ record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions
                                 partitions,
                                 Map.of(TopicSetting.CLEANUP_POLICY.key(), "compact")))
                 .thenApply(
-                        outcome ->
-                                outcome instanceof TopicChangeOutcome.Done
-                                        || topicStore.topics().topic(topic) != null);
+                        outcome -> outcome.isApplied() || topicStore.topics().topic(topic) != null);
     }
 
     /// The raft group of a partition, or -1.

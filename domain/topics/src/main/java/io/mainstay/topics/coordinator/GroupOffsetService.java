@@ -3,11 +3,11 @@ package io.mainstay.topics.coordinator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;

@@ -1,8 +1,8 @@
 package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;

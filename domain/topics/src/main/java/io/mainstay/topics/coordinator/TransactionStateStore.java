@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -7,7 +8,6 @@ import io.mainstay.kernel.runtime.GroupResponses;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;

@@ -1,8 +1,8 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,7 @@ public final class GroupOwnership {
     }
 
     /// Removes the group's owner.
-    public CompletableFuture<SettingsOutcome> release(String group) {
+    public CompletableFuture<Result<Result.Empty>> release(String group) {
         return owners.changeOwner(StoredNames.of(namespace, group), null);
     }
 
@@ -155,12 +155,13 @@ public final class GroupOwnership {
                         });
     }
 
-    private static GroupAdmission admission(SettingsOutcome outcome) {
-        return switch (outcome) {
-            case SettingsOutcome.Done _ -> GroupAdmission.ADMITTED;
-            case SettingsOutcome.Invalid _ -> new GroupAdmission.OverQuota(outcome.message());
-            case SettingsOutcome.Unavailable _, SettingsOutcome.Unknown _ -> UNAVAILABLE;
-        };
+    private static GroupAdmission admission(Result<Result.Empty> outcome) {
+        if (outcome.isApplied()) {
+            return GroupAdmission.ADMITTED;
+        }
+        return outcome.isRetriable()
+                ? UNAVAILABLE
+                : new GroupAdmission.OverQuota(outcome.message());
     }
 
     private static CompletableFuture<GroupAdmission> completed(GroupAdmission admission) {

@@ -1,10 +1,10 @@
 package io.mainstay.topics.namespace;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ final class LegacyGroups {
     }
 
     private CompletableFuture<Boolean> markAll(List<ConsumerGroupAdmin.Group> all, String mark) {
-        List<CompletableFuture<SettingsOutcome>> writes =
+        List<CompletableFuture<Result<Result.Empty>>> writes =
                 all.stream()
                         .map(ConsumerGroupAdmin.Group::name)
                         .filter(name -> !name.isEmpty() && !QualifiedName.isReserved(name))
@@ -95,8 +95,7 @@ final class LegacyGroups {
     }
 
     /// A full table rejects a mark, and would reject a retry too.
-    private static boolean isFinal(SettingsOutcome outcome) {
-        return outcome instanceof SettingsOutcome.Done
-                || outcome instanceof SettingsOutcome.Invalid;
+    private static boolean isFinal(Result<Result.Empty> outcome) {
+        return !outcome.isRetriable();
     }
 }

@@ -1,9 +1,9 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +18,7 @@ record NamespacedAclStore(String namespace, AclStore cluster) implements AclStor
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> change(
+    public CompletableFuture<Result<Result.Empty>> change(
             Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
         return cluster.change(qualify(added), qualify(removed));
     }

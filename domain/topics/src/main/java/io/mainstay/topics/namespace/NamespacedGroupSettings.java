@@ -1,7 +1,7 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ record NamespacedGroupSettings(String namespace, GroupSettingStore cluster)
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> change(
+    public CompletableFuture<Result<Result.Empty>> change(
             String group, Map<String, @Nullable String> changes) {
         return cluster.change(StoredNames.of(namespace, group), changes);
     }

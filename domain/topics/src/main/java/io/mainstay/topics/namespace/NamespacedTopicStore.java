@@ -2,6 +2,7 @@ package io.mainstay.topics.namespace;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.NewRecord;
@@ -10,7 +11,7 @@ import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -54,23 +55,23 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+    public CompletableFuture<Result<TopicView>> change(TopicChange change) {
         return submit(change, cluster::change);
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+    public CompletableFuture<Result<TopicView>> dryRun(TopicChange change) {
         return submit(change, cluster::dryRun);
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> change(
+    public CompletableFuture<Result<TopicView>> change(
             TopicChange change, List<List<Integer>> assignment) {
         return submit(change, qualified -> cluster.change(qualified, assignment));
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> reassign(
+    public CompletableFuture<Result<TopicView>> reassign(
             int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes) {
         Map<String, List<Integer>> stored = new TreeMap<>();
         partitions.forEach((name, indexes) -> stored.put(StoredNames.of(namespace, name), indexes));
@@ -82,23 +83,22 @@ public final class NamespacedTopicStore implements TopicStore {
         return cluster.electPreferredLeader(topic, partition);
     }
 
-    private CompletableFuture<TopicChangeOutcome> submit(
+    private CompletableFuture<Result<TopicView>> submit(
             TopicChange change,
-            Function<TopicChange, CompletableFuture<TopicChangeOutcome>> action) {
-        TopicChangeOutcome rejected = validate(change);
+            Function<TopicChange, CompletableFuture<Result<TopicView>>> action) {
+        Result<TopicView> rejected = validate(change);
         return rejected == null
                 ? quota.runWithin(change, () -> action.apply(qualify(change)))
                 : CompletableFuture.completedFuture(rejected);
     }
 
-    private @Nullable TopicChangeOutcome validate(TopicChange change) {
+    private @Nullable Result<TopicView> validate(TopicChange change) {
         if (QualifiedName.isReserved(change.name())) {
             return TopicRules.validateName(change.name());
         }
         return change instanceof TopicChange.Create && !limits.exists(namespace)
-                ? new TopicChangeOutcome.Rejected(
-                        TopicChangeOutcome.Reason.NOT_FOUND,
-                        "Namespace '%s' does not exist".formatted(namespace))
+                ? new Result.Rejected<>(
+                        TopicError.NOT_FOUND, "Namespace '%s' does not exist".formatted(namespace))
                 : null;
     }
 

@@ -1,9 +1,10 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.NamespaceLimits.Kind;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
@@ -45,8 +46,8 @@ final class TopicQuota {
     }
 
     /// Runs `action` unless the change would exceed a quota.
-    CompletableFuture<TopicChangeOutcome> runWithin(
-            TopicChange change, Supplier<CompletableFuture<TopicChangeOutcome>> action) {
+    CompletableFuture<Result<TopicView>> runWithin(
+            TopicChange change, Supplier<CompletableFuture<Result<TopicView>>> action) {
         Growth growth = growthOf(change);
         if (growth == null) {
             return action.get();
@@ -54,8 +55,8 @@ final class TopicQuota {
         Kind exceeded = reserve(growth);
         if (exceeded != null) {
             return CompletableFuture.completedFuture(
-                    new TopicChangeOutcome.Rejected(
-                            TopicChangeOutcome.Reason.QUOTA_EXCEEDED,
+                    new Result.Rejected<>(
+                            TopicError.QUOTA_EXCEEDED,
                             limits.exceededMessage(namespace, exceeded)));
         }
         return action.get().whenComplete((_, _) -> release(growth));

@@ -2,14 +2,14 @@ package io.mainstay.topics.rules;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
 import io.mainstay.topics.api.TopicChange.Delete;
 import io.mainstay.topics.api.TopicChange.Grow;
-import io.mainstay.topics.api.TopicChangeOutcome.Reason;
-import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
@@ -43,11 +43,11 @@ public final class TopicRules {
     ///
     /// @param current the existing topic of that name, if any
     /// @param legacy whether the cluster may still have nodes of release 0.2.0
-    public static @Nullable Rejected validate(
+    public static Result.@Nullable Rejected<TopicView> validate(
             TopicChange change, @Nullable TopicView current, boolean legacy) {
         return switch (change) {
             case Create(String name, int partitions, var settings, int factor) -> {
-                Rejected rejection = validateName(QualifiedName.nameOf(name));
+                Result.Rejected<TopicView> rejection = validateName(QualifiedName.nameOf(name));
                 rejection = rejection == null ? validatePartitions(partitions) : rejection;
                 rejection = rejection == null ? validateFactor(factor) : rejection;
                 yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
@@ -91,7 +91,7 @@ public final class TopicRules {
     }
 
     /// Applies Kafka's rule for topic names.
-    public static @Nullable Rejected validateName(String name) {
+    public static Result.@Nullable Rejected<TopicView> validateName(String name) {
         boolean valid =
                 !name.isEmpty()
                         && name.length() <= MAX_NAME_LENGTH
@@ -100,8 +100,8 @@ public final class TopicRules {
                         && name.chars().allMatch(TopicRules::isLegalChar);
         return valid
                 ? null
-                : new Rejected(
-                        Reason.BAD_NAME,
+                : new Result.Rejected<>(
+                        TopicError.BAD_NAME,
                         "Invalid topic name '%s' (allowed: 1 to %d characters from a-z, A-Z, 0-9, '.', '_' and '-')"
                                 .formatted(abbreviate(name), MAX_NAME_LENGTH));
     }
@@ -119,32 +119,32 @@ public final class TopicRules {
         return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "…";
     }
 
-    private static @Nullable Rejected validatePartitions(int partitions) {
+    private static Result.@Nullable Rejected<TopicView> validatePartitions(int partitions) {
         return partitions >= 1 && partitions <= MAX_PARTITIONS
                 ? null
-                : new Rejected(
-                        Reason.BAD_PARTITIONS,
+                : new Result.Rejected<>(
+                        TopicError.BAD_PARTITIONS,
                         "Partition count must be between 1 and %d, but is %d"
                                 .formatted(MAX_PARTITIONS, partitions));
     }
 
-    private static @Nullable Rejected validateFactor(int factor) {
+    private static Result.@Nullable Rejected<TopicView> validateFactor(int factor) {
         return factor >= 0 && factor <= DataGroups.MAX_FACTOR
                 ? null
-                : new Rejected(
-                        Reason.BAD_REPLICATION_FACTOR,
+                : new Result.Rejected<>(
+                        TopicError.BAD_REPLICATION_FACTOR,
                         "Replication factor %d is not supported (allowed: 1, 3 or 5; 2 gives 3, and 4 gives 5)"
                                 .formatted(factor));
     }
 
     /// As in Kafka, removing an unknown key is not an error.
-    private static @Nullable Rejected validateSettings(
+    private static Result.@Nullable Rejected<TopicView> validateSettings(
             Map<String, ? extends @Nullable String> changes,
             Map<String, String> current,
             boolean legacy) {
         for (Map.Entry<String, ? extends @Nullable String> entry : changes.entrySet()) {
             String value = entry.getValue();
-            Rejected rejection =
+            Result.Rejected<TopicView> rejection =
                     value == null ? null : validateValue(entry.getKey(), value, legacy);
             if (rejection != null) {
                 return rejection;
@@ -175,7 +175,8 @@ public final class TopicRules {
         return Long.parseLong(value == null ? setting.defaultValue() : value.trim());
     }
 
-    private static @Nullable Rejected validateValue(String key, String value, boolean legacy) {
+    private static Result.@Nullable Rejected<TopicView> validateValue(
+            String key, String value, boolean legacy) {
         TopicSetting setting = TopicSetting.of(key);
         if (setting == null) {
             return invalidSetting("Unknown topic setting '%s'".formatted(abbreviate(key)));
@@ -203,7 +204,7 @@ public final class TopicRules {
                 : null;
     }
 
-    private static Rejected invalidSetting(String message) {
-        return new Rejected(Reason.BAD_SETTING, message);
+    private static Result.Rejected<TopicView> invalidSetting(String message) {
+        return new Result.Rejected<>(TopicError.BAD_SETTING, message);
     }
 }

@@ -1,8 +1,9 @@
 package io.mainstay.topics.rules;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.tier.TierPolicy;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
@@ -41,7 +42,7 @@ public final class TopicTierRules {
     /// Returns the rejection for a [canonical][TopicRules#canonical] change, or null.
     ///
     /// @param unavailable the reason why the topic cannot be tiered, if there is one
-    public static TopicChangeOutcome.@Nullable Rejected validate(
+    public static Result.@Nullable Rejected<TopicView> validate(
             TopicChange change, @Nullable TopicView current, Optional<String> unavailable) {
         Map<String, String> before =
                 current != null && change instanceof TopicChange.Configure
@@ -54,9 +55,7 @@ public final class TopicTierRules {
             configure.settings().forEach((key, value) -> after.compute(key, (_, _) -> value));
         }
         String error = findError(before, after, unavailable);
-        return error == null
-                ? null
-                : new TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason.BAD_SETTING, error);
+        return error == null ? null : new Result.Rejected<>(TopicError.BAD_SETTING, error);
     }
 
     private static @Nullable String findError(

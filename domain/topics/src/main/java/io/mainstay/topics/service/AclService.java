@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
@@ -9,7 +10,6 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.command.AclCommand;
 import io.mainstay.topics.state.AclsMachine;
 
@@ -39,7 +39,7 @@ final class AclService implements AclStore {
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> change(
+    public CompletableFuture<Result<Result.Empty>> change(
             Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
         long growth =
                 added.stream()
@@ -48,9 +48,9 @@ final class AclService implements AclStore {
                         .sum();
         if (memory.excessWith(growth) instanceof String excess) {
             return CompletableFuture.completedFuture(
-                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+                    new Result.Rejected<>(Result.Kind.INVALID, "Change rejected: " + excess));
         }
-        CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<Result.Empty>> result = new CompletableFuture<>();
         changes.write(
                 EncodedCommand.of(
                         AclCommand.CODEC,

@@ -1,7 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;

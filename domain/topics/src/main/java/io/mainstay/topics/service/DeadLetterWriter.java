@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.GroupSetting;
@@ -9,7 +10,7 @@ import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -154,10 +155,8 @@ final class DeadLetterWriter {
                                 name, 1, Map.of(TopicSetting.DEAD_LETTER_ENABLE.key(), "true")))
                 .thenApply(
                         outcome -> {
-                            if (outcome
-                                            instanceof
-                                            TopicChangeOutcome.Rejected(var reason, String message)
-                                    && reason != TopicChangeOutcome.Reason.EXISTS) {
+                            if (outcome instanceof Result.Rejected(var reason, String message)
+                                    && reason != TopicError.EXISTS) {
                                 warn(group, message);
                             }
                             return 0;

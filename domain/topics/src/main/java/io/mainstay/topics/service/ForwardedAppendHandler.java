@@ -1,9 +1,9 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;

@@ -1,9 +1,9 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicStore.ReadRequest;

@@ -1,15 +1,16 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.ReadBarrier;
 import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.command.GroupSettingCommand;
 import io.mainstay.topics.state.GroupSettingsMachine;
 
@@ -31,13 +32,13 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;
 
-    private final RaftGroup meta;
+    private final ReadBarrier barrier;
     private final GroupSettingsMachine machine;
     private final CommandWriter<String> changes;
     private final StoreMemory memory;
 
-    GroupSettingService(RaftGroup meta, GroupSettingsMachine machine) {
-        this.meta = meta;
+    GroupSettingService(RaftGroup meta, ReadBarrier barrier, GroupSettingsMachine machine) {
+        this.barrier = barrier;
         this.machine = machine;
         this.memory = meta.memory().store(StoreKind.TOPICS);
         this.changes = new CommandWriter<>(meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES);
@@ -49,11 +50,12 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> change(
+    public CompletableFuture<Result<Result.Empty>> change(
             String group, Map<String, @Nullable String> updates) {
         String error = GroupSetting.validate(updates);
         if (error != null) {
-            return CompletableFuture.completedFuture(new SettingsOutcome.Invalid(error));
+            return CompletableFuture.completedFuture(
+                    new Result.Rejected<>(Result.Kind.INVALID, error));
         }
         return write(group, updates);
     }
@@ -77,7 +79,8 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> changeOwner(String group, @Nullable String user) {
+    public CompletableFuture<Result<Result.Empty>> changeOwner(
+            String group, @Nullable String user) {
         Map<String, @Nullable String> update = new TreeMap<>();
         update.put(OWNER_KEY, user);
         return write(group, update);
@@ -85,12 +88,10 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
 
     @Override
     public CompletableFuture<Boolean> awaitCurrent() {
-        CompletableFuture<Boolean> current = new CompletableFuture<>();
-        meta.awaitReadable(() -> current.complete(true), _ -> current.complete(false));
-        return current;
+        return barrier.awaitCurrent();
     }
 
-    private CompletableFuture<SettingsOutcome> write(
+    private CompletableFuture<Result<Result.Empty>> write(
             String group, Map<String, @Nullable String> updates) {
         long growth =
                 machine.overrides(group).isEmpty()
@@ -98,9 +99,9 @@ final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
                         : 0;
         if (memory.excessWith(growth) instanceof String excess) {
             return CompletableFuture.completedFuture(
-                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+                    new Result.Rejected<>(Result.Kind.INVALID, "Change rejected: " + excess));
         }
-        CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<Result.Empty>> result = new CompletableFuture<>();
         changes.write(
                 EncodedCommand.of(
                         GroupSettingCommand.CODEC,

@@ -1,6 +1,6 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.runtime.Result;
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions.Producer;

@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -8,7 +9,6 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;

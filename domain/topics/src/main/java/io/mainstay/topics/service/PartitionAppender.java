@@ -1,10 +1,10 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;

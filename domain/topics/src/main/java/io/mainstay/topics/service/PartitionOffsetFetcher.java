@@ -1,8 +1,8 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;

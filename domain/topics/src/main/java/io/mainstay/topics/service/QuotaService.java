@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.MachineId;
@@ -8,7 +9,6 @@ import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.QuotaSet;
 import io.mainstay.topics.api.QuotaStore;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.command.QuotaCommand;
 import io.mainstay.topics.state.QuotasMachine;
 
@@ -37,7 +37,7 @@ final class QuotaService implements QuotaStore {
     }
 
     @Override
-    public CompletableFuture<SettingsOutcome> change(List<Change> updates) {
+    public CompletableFuture<Result<Result.Empty>> change(List<Change> updates) {
         long growth =
                 updates.stream()
                         .filter(
@@ -48,9 +48,9 @@ final class QuotaService implements QuotaStore {
                         .sum();
         if (memory.excessWith(growth) instanceof String excess) {
             return CompletableFuture.completedFuture(
-                    new SettingsOutcome.Invalid("Change rejected: " + excess));
+                    new Result.Rejected<>(Result.Kind.INVALID, "Change rejected: " + excess));
         }
-        CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<Result.Empty>> result = new CompletableFuture<>();
         changes.write(
                 EncodedCommand.of(
                         QuotaCommand.CODEC,

@@ -1,19 +1,17 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.runtime.Result;
-import io.mainstay.topics.api.SettingsOutcome;
+import io.mainstay.common.Result;
 
 /// Converts the result of a write to a state machine whose reply is an error message, or empty.
 final class SettingsOutcomes {
 
     private SettingsOutcomes() {}
 
-    static SettingsOutcome of(Result<String> result) {
-        return result.map(
-                        error ->
-                                error.isEmpty()
-                                        ? SettingsOutcome.DONE
-                                        : new SettingsOutcome.Invalid(error))
-                .orElse(SettingsOutcome.Unavailable::new, SettingsOutcome.Unknown::new);
+    static Result<Result.Empty> of(Result<String> result) {
+        return result.flatMap(
+                error ->
+                        error.isEmpty()
+                                ? Result.DONE
+                                : new Result.Rejected<>(Result.Kind.INVALID, error));
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.GroupSetting;

@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.FormatLevel;
@@ -18,7 +19,7 @@ import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -68,7 +69,7 @@ final class TopicChangeService {
     private final AssignedGroupProvisioner assignedGroups;
     private final PreferredLeaderElector elector;
     private final StoreMemory memory;
-    private final CommandWriter<TopicChangeOutcome> changes;
+    private final CommandWriter<Result<TopicView>> changes;
 
     /// The last view that was found to need no serials, or for which they were requested.
     private volatile TopicsView serialsChecked = TopicsView.NONE;
@@ -104,8 +105,8 @@ final class TopicChangeService {
         this.changes = new CommandWriter<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES);
     }
 
-    CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
-        TopicChangeOutcome rejected = validate(change);
+    CompletableFuture<Result<TopicView>> dryRun(TopicChange change) {
+        Result<TopicView> rejected = validate(change);
         return CompletableFuture.completedFuture(
                 rejected == null ? topics.dryRun(command(withoutFactor(change))) : rejected);
     }
@@ -124,10 +125,10 @@ final class TopicChangeService {
         return formatLevel.getAsInt() < FormatLevel.V0_3;
     }
 
-    private @Nullable TopicChangeOutcome validate(TopicChange change) {
-        TopicChangeOutcome internal = validateInternalTopic(change);
+    private @Nullable Result<TopicView> validate(TopicChange change) {
+        Result<TopicView> internal = validateInternalTopic(change);
         TopicView current = topics.view().topic(change.name());
-        TopicChangeOutcome rejected =
+        Result<TopicView> rejected =
                 internal != null
                         ? internal
                         : TopicRules.validate(change, current, isLegacyCluster());
@@ -149,7 +150,7 @@ final class TopicChangeService {
     }
 
     /// The partitions of the internal topics map groups and transactional ids to their state.
-    private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
+    private static @Nullable Result<TopicView> validateInternalTopic(TopicChange change) {
         String name = QualifiedName.nameOf(change.name());
         String namespace = QualifiedName.namespaceOf(change.name());
         if (!isInternal(change)) {
@@ -165,13 +166,13 @@ final class TopicChangeService {
             case TopicChange.Configure configure ->
                     configure.settings().get(maxBytes) == null
                             ? null
-                            : new TopicChangeOutcome.Rejected(
-                                    TopicChangeOutcome.Reason.BAD_SETTING,
+                            : new Result.Rejected<>(
+                                    TopicError.BAD_SETTING,
                                     "%s cannot be changed for the internal topic '%s'"
                                             .formatted(maxBytes, name));
             case TopicChange.Create _, TopicChange.Delete _, TopicChange.Grow _ ->
-                    new TopicChangeOutcome.Rejected(
-                            TopicChangeOutcome.Reason.BAD_NAME,
+                    new Result.Rejected<>(
+                            TopicError.BAD_NAME,
                             "Topic '%s' is internal: it cannot be created, deleted or given more partitions"
                                     .formatted(name));
         };
@@ -208,9 +209,9 @@ final class TopicChangeService {
         }
     }
 
-    CompletableFuture<TopicChangeOutcome> change(
+    CompletableFuture<Result<TopicView>> change(
             TopicChange change, List<List<Integer>> assignment) {
-        TopicChangeOutcome rejected = validate(change);
+        Result<TopicView> rejected = validate(change);
         if (rejected != null) {
             return CompletableFuture.completedFuture(rejected);
         }
@@ -222,13 +223,13 @@ final class TopicChangeService {
         if (!(change instanceof TopicChange.Create create) || isInternal(change)) {
             return propose(withoutFactor(change));
         }
-        CompletableFuture<TopicChangeOutcome> created =
+        CompletableFuture<Result<TopicView>> created =
                 isLegacyCluster()
                         ? propose(withoutFactor(create))
                         : provisionAndCreate(create, assignment);
         return created.thenApply(
                 outcome -> {
-                    if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)) {
+                    if (outcome instanceof Result.Applied(TopicView topic)) {
                         TopicSettingWarnings.logFactor(
                                 topic, create.replicationFactor(), replicas.factor(topic));
                     }
@@ -236,7 +237,7 @@ final class TopicChangeService {
                 });
     }
 
-    private CompletableFuture<TopicChangeOutcome> provisionAndCreate(
+    private CompletableFuture<Result<TopicView>> provisionAndCreate(
             TopicChange.Create create, List<List<Integer>> assignment) {
         return provisioner
                 .ensureGroups(create.replicationFactor())
@@ -252,7 +253,7 @@ final class TopicChangeService {
                 .thenCompose(outcome -> outcome);
     }
 
-    private CompletableFuture<TopicChangeOutcome> place(
+    private CompletableFuture<Result<TopicView>> place(
             TopicChange change, int factor, List<List<Integer>> assignment, int attempts) {
         if (assignment.isEmpty()) {
             return propose(change);
@@ -260,8 +261,8 @@ final class TopicChangeService {
         int limit = DataGroups.MAX_GROUPS_PER_NODE * replicas.nodes().size();
         if (Set.copyOf(assignment).size() > limit) {
             return CompletableFuture.completedFuture(
-                    new TopicChangeOutcome.Rejected(
-                            TopicChangeOutcome.Reason.BAD_ASSIGNMENT,
+                    new Result.Rejected<>(
+                            TopicError.BAD_ASSIGNMENT,
                             "The cluster allows at most %d different replica assignments"
                                     .formatted(limit)));
         }
@@ -283,19 +284,17 @@ final class TopicChangeService {
                 .thenCompose(outcome -> outcome);
     }
 
-    private CompletableFuture<TopicChangeOutcome> proposeAssigned(
+    private CompletableFuture<Result<TopicView>> proposeAssigned(
             TopicChange change, int factor, List<Pin> pins, int attempts) {
         return propose(change, new AssignedChange(newId(), TopicRules.canonical(change), pins))
                 .thenCompose(
                         outcome ->
                                 switch (outcome) {
-                                    case TopicChangeOutcome.Done _ ->
+                                    case Result.Applied<TopicView> _ ->
                                             awaitLeaders(pins).thenApply(_ -> outcome);
-                                    case TopicChangeOutcome.Rejected rejected
+                                    case Result.Rejected<TopicView> rejected
                                             when attempts > 1
-                                                    && rejected.reason()
-                                                            == TopicChangeOutcome.Reason
-                                                                    .UNAVAILABLE ->
+                                                    && rejected.kind() == Result.Kind.UNAVAILABLE ->
                                             place(
                                                     change,
                                                     factor,
@@ -316,22 +315,22 @@ final class TopicChangeService {
     }
 
     /// See [io.mainstay.topics.api.TopicStore#reassign].
-    CompletableFuture<TopicChangeOutcome> reassign(
+    CompletableFuture<Result<TopicView>> reassign(
             int group, Map<String, List<Integer>> partitions, List<Integer> nodes) {
         List<PartitionName> names = new ArrayList<>();
         partitions.forEach(
                 (topic, indexes) ->
                         indexes.forEach(index -> names.add(new PartitionName(topic, index))));
-        CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<TopicView>> result = new CompletableFuture<>();
         if (isLegacyCluster()) {
             TopicView topic = topics.view().topic(names.getFirst().topic());
             result.complete(
                     topic != null
                                     && replicas.replicas(topic, names.getFirst().index())
                                             .containsAll(nodes)
-                            ? new TopicChangeOutcome.Done(topic)
-                            : new TopicChangeOutcome.Rejected(
-                                    TopicChangeOutcome.Reason.BAD_ASSIGNMENT,
+                            ? new Result.Applied<>(topic)
+                            : new Result.Rejected<>(
+                                    TopicError.BAD_ASSIGNMENT,
                                     "Partitions cannot move until the upgrade is completed with 'mainstay cluster finalize'"));
         } else {
             write(new Reassign(new Pin(group, nodes), names), true, result::complete);
@@ -339,38 +338,37 @@ final class TopicChangeService {
         return result;
     }
 
-    private static CompletableFuture<TopicChangeOutcome> notProvisioned(Throwable failure) {
+    private static CompletableFuture<Result<TopicView>> notProvisioned(Throwable failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
         return CompletableFuture.completedFuture(
-                new TopicChangeOutcome.Rejected(
+                new Result.Rejected<>(
                         cause instanceof IllegalStateException
-                                ? TopicChangeOutcome.Reason.BAD_ASSIGNMENT
-                                : TopicChangeOutcome.Reason.UNAVAILABLE,
+                                ? TopicError.BAD_ASSIGNMENT
+                                : TopicError.UNAVAILABLE,
                         String.valueOf(cause.getMessage())));
     }
 
-    private CompletableFuture<TopicChangeOutcome> propose(TopicChange change) {
+    private CompletableFuture<Result<TopicView>> propose(TopicChange change) {
         return propose(change, command(change));
     }
 
-    private CompletableFuture<TopicChangeOutcome> propose(
+    private CompletableFuture<Result<TopicView>> propose(
             TopicChange change, TopicMetadataCommand command) {
         long growth = growthOf(change);
         String excess = memory.reserve(growth);
         if (excess != null) {
             return CompletableFuture.completedFuture(
-                    new TopicChangeOutcome.Rejected(
-                            TopicChangeOutcome.Reason.QUOTA_EXCEEDED,
-                            "Topic change rejected: " + excess));
+                    new Result.Rejected<>(
+                            TopicError.QUOTA_EXCEEDED, "Topic change rejected: " + excess));
         }
-        CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<TopicView>> result = new CompletableFuture<>();
 
         write(
                 command,
                 change instanceof TopicChange.Delete,
                 outcome -> {
                     memory.release(growth);
-                    if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)
+                    if (outcome instanceof Result.Applied(TopicView topic)
                             && !(change instanceof TopicChange.Delete)) {
                         TopicSettingWarnings.log(topic, replicas.replicas(topic, 0).size());
                     }
@@ -378,7 +376,7 @@ final class TopicChangeService {
                 });
         return result.thenCompose(
                 outcome ->
-                        outcome instanceof TopicChangeOutcome.Done(TopicView topic)
+                        outcome instanceof Result.Applied(TopicView topic)
                                         && (change instanceof TopicChange.Create
                                                 || change instanceof TopicChange.Grow)
                                 ? awaitOpen.apply(topic).thenApply(open -> outcome)
@@ -409,16 +407,9 @@ final class TopicChangeService {
     }
 
     private void write(
-            TopicMetadataCommand command, boolean freesSpace, Consumer<TopicChangeOutcome> done) {
+            TopicMetadataCommand command, boolean freesSpace, Consumer<Result<TopicView>> done) {
         changes.write(
                 EncodedCommand.of(TopicMetadataCommand.CODEC, command, freesSpace),
-                result ->
-                        done.accept(
-                                result.orElse(
-                                        message ->
-                                                new TopicChangeOutcome.Rejected(
-                                                        TopicChangeOutcome.Reason.UNAVAILABLE,
-                                                        message),
-                                        TopicChangeOutcome.Unknown::new)));
+                result -> done.accept(Result.flatten(result)));
     }
 }

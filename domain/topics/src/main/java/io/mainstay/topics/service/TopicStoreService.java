@@ -1,12 +1,15 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.placement.AssignedGroupProvisioner;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
+import io.mainstay.kernel.runtime.ReadBarrier;
+import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
@@ -21,7 +24,6 @@ import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicScan;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -98,6 +100,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final AppendForwarder forwarder;
     private final PartitionOffsetFetcher offsets;
     private final RaftGroup meta;
+    private final ReadBarrier metaBarrier;
     private final Threads.Handle retention;
     private final CompactionScheduler compaction;
     private final Threads.Handle compactionTask;
@@ -124,6 +127,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.node = hosted.nodeId();
         this.topics = topics;
         this.meta = hosted.meta();
+        this.metaBarrier = runtime.readBarrier(WithoutQuorum.FAIL, meta);
         this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
         // Registered first, so that it runs after the replica has left `groups`.
         partitions.onReplica(_ -> watches::notifyAllPartitions);
@@ -272,23 +276,23 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+    public CompletableFuture<Result<TopicView>> dryRun(TopicChange change) {
         return changes.dryRun(change);
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+    public CompletableFuture<Result<TopicView>> change(TopicChange change) {
         return change(change, List.of());
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> change(
+    public CompletableFuture<Result<TopicView>> change(
             TopicChange change, List<List<Integer>> assignment) {
         return changes.change(change, assignment);
     }
 
     @Override
-    public CompletableFuture<TopicChangeOutcome> reassign(
+    public CompletableFuture<Result<TopicView>> reassign(
             int raftGroup, Map<String, List<Integer>> partitions, List<Integer> nodes) {
         return changes.reassign(raftGroup, partitions, nodes);
     }
@@ -343,7 +347,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public CompletableFuture<Boolean> awaitCurrentTopics() {
-        return TransactionStateStore.awaitCaughtUp(meta);
+        return metaBarrier.awaitCurrent();
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.placement.PreferredLeaderElector;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ReadBarrier.WithoutQuorum;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
@@ -232,7 +233,11 @@ public final class TopicsDomain implements Domain {
                         byNamespace.computeIfAbsent(
                                 namespace,
                                 _ -> new NamespacedTopicStore(namespace, topicStore, limits));
-        GroupSettingService settings = new GroupSettingService(hosted.meta(), groupSettings);
+        GroupSettingService settings =
+                new GroupSettingService(
+                        hosted.meta(),
+                        runtime.readBarrier(WithoutQuorum.FAIL, hosted.meta()),
+                        groupSettings);
         ShareGroupService shareService =
                 new ShareGroupService(
                         context.platform().clock(),

@@ -1,11 +1,11 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;

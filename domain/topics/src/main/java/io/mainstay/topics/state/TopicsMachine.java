@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -20,10 +21,7 @@ import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
 import io.mainstay.topics.api.TopicChange.Delete;
 import io.mainstay.topics.api.TopicChange.Grow;
-import io.mainstay.topics.api.TopicChangeOutcome;
-import io.mainstay.topics.api.TopicChangeOutcome.Done;
-import io.mainstay.topics.api.TopicChangeOutcome.Reason;
-import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.TopicMetadataCommand;
@@ -54,7 +52,7 @@ import java.util.zip.CRC32C;
 
 /// Stores the topic metadata in `meta`: the topics, their settings, and the raft group that hosts
 /// each partition.
-public final class TopicsMachine implements StateMachine<TopicMetadataCommand, TopicChangeOutcome> {
+public final class TopicsMachine implements StateMachine<TopicMetadataCommand, Result<TopicView>> {
 
     private static final int LEGACY_SNAPSHOT = 1;
 
@@ -109,7 +107,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     /// Returns the outcome that a command would have now, without applying it. Any thread.
-    public TopicChangeOutcome dryRun(TopicMetadataCommand command) {
+    public Result<TopicView> dryRun(TopicMetadataCommand command) {
         TopicsMachine copy = new TopicsMachine(() -> new SlotMap(1));
         TopicsView current = view;
         current.all().forEach(copy::put);
@@ -133,9 +131,9 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     @Override
-    public Applied<TopicChangeOutcome> apply(
+    public Applied<Result<TopicView>> apply(
             long offset, long timeMs, TopicMetadataCommand command) {
-        TopicChangeOutcome outcome =
+        Result<TopicView> outcome =
                 switch (command) {
                     case Change(UUID id, TopicChange change) ->
                             change(id, change, false, List.of());
@@ -147,26 +145,26 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     case AssignSerials _ -> assignAllSerials();
                 };
         if (!(command instanceof LegacyChange)
-                && outcome instanceof Done(TopicView topic)
+                && outcome instanceof Result.Applied(TopicView topic)
                 && topics.containsKey(topic.storedName())) {
             outcome = assignSerials(topic);
         }
-        changed |= outcome instanceof Done;
+        changed |= outcome.isApplied();
         if (!(command instanceof MarkArrivals)) {
             constraints = null;
         }
         return Applied.of(outcome);
     }
 
-    private TopicChangeOutcome assignAllSerials() {
-        TopicChangeOutcome last = new Rejected(Reason.NOT_FOUND, "There are no topics");
+    private Result<TopicView> assignAllSerials() {
+        Result<TopicView> last = new Result.Rejected<>(TopicError.NOT_FOUND, "There are no topics");
         for (TopicView topic : List.copyOf(topics.values())) {
             last = assignSerials(topic);
         }
         return last;
     }
 
-    private Done assignSerials(TopicView topic) {
+    private Result.Applied<TopicView> assignSerials(TopicView topic) {
         List<Integer> serials = new ArrayList<>(topic.serials());
         while (serials.size() < topic.partitions() && lastSerial < MessageId.MAX_SERIAL) {
             serials.add(++lastSerial);
@@ -174,7 +172,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return put(topic.withSerials(serials));
     }
 
-    private TopicChangeOutcome changeAssigned(AssignedChange command) {
+    private Result<TopicView> changeAssigned(AssignedChange command) {
         List<Pin> added = command.partitions();
         Map<Integer, Pin> byGroup = new HashMap<>();
         for (Pin pin : added) {
@@ -183,8 +181,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     || !group.isActive()
                     || pins.conflicts(pin, List.of())
                     || !byGroup.computeIfAbsent(pin.group(), _ -> pin).equals(pin)) {
-                return new Rejected(
-                        Reason.UNAVAILABLE,
+                return new Result.Rejected<>(
+                        TopicError.UNAVAILABLE,
                         "Raft group %d is no longer free for this replica assignment; retry"
                                 .formatted(pin.group()));
             }
@@ -193,8 +191,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         if (!(change instanceof Create || change instanceof Grow)) {
             return wrongAssignment();
         }
-        TopicChangeOutcome outcome = change(command.id(), change, false, added);
-        if (outcome instanceof Done(TopicView topic)) {
+        Result<TopicView> outcome = change(command.id(), change, false, added);
+        if (outcome instanceof Result.Applied(TopicView topic)) {
             int index = topic.partitions() - added.size();
             for (Pin pin : added) {
                 pins.put(pin, List.of(new PartitionName(topic.storedName(), index++)));
@@ -203,13 +201,13 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return outcome;
     }
 
-    private static Rejected wrongAssignment() {
-        return new Rejected(
-                Reason.BAD_ASSIGNMENT,
+    private static Result.Rejected<TopicView> wrongAssignment() {
+        return new Result.Rejected<>(
+                TopicError.BAD_ASSIGNMENT,
                 "The replica assignment does not match the topic's partitions");
     }
 
-    private TopicChangeOutcome reassign(Reassign command) {
+    private Result<TopicView> reassign(Reassign command) {
         Pin pin = command.pin();
         TopicView topic = null;
         for (PartitionName partition : command.partitions()) {
@@ -224,31 +222,31 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             return wrongAssignment();
         }
         if (pins.conflicts(pin, command.partitions())) {
-            return new Rejected(
-                    Reason.BAD_ASSIGNMENT,
+            return new Result.Rejected<>(
+                    TopicError.BAD_ASSIGNMENT,
                     "The partition moves with raft group %d, which has other partitions that are assigned to nodes %s; reassign them all to the same nodes in one request"
                             .formatted(pin.group(), constraints().pinOf(pin.group())));
         }
         pins.put(pin, command.partitions());
-        return new Done(topic);
+        return new Result.Applied<>(topic);
     }
 
     /// @param assigned the raft groups of the new partitions; empty to choose them
-    private TopicChangeOutcome change(
+    private Result<TopicView> change(
             UUID id, TopicChange change, boolean legacy, List<Pin> assigned) {
         return switch (change) {
             case Create create -> create(id, create, legacy, assigned);
             case Delete(String name) -> {
                 TopicView topic = topics.remove(name);
                 pins.release(name);
-                yield topic == null ? notFound(name) : new Done(topic);
+                yield topic == null ? notFound(name) : new Result.Applied<>(topic);
             }
             case Grow(String name, int partitions) -> grow(name, partitions, legacy, assigned);
             case Configure configure -> configure(configure, legacy);
         };
     }
 
-    private TopicChangeOutcome markArrivals(MarkArrivals command) {
+    private Result<TopicView> markArrivals(MarkArrivals command) {
         TopicView topic = topics.get(command.name());
         if (topic == null || !topic.id().equals(command.id())) {
             return notFound(command.name());
@@ -268,14 +266,15 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         topic.serials()));
     }
 
-    private static Rejected notFound(String name) {
-        return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + QualifiedName.nameOf(name) + "'");
+    private static Result.Rejected<TopicView> notFound(String name) {
+        return new Result.Rejected<>(
+                TopicError.NOT_FOUND, "Unknown topic '" + QualifiedName.nameOf(name) + "'");
     }
 
-    private TopicChangeOutcome create(UUID id, Create request, boolean legacy, List<Pin> assigned) {
+    private Result<TopicView> create(UUID id, Create request, boolean legacy, List<Pin> assigned) {
         if (topics.containsKey(request.name())) {
-            return new Rejected(
-                    Reason.EXISTS,
+            return new Result.Rejected<>(
+                    TopicError.EXISTS,
                     "Topic '" + QualifiedName.nameOf(request.name()) + "' already exists");
         }
         int factor = request.replicationFactor();
@@ -311,9 +310,9 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         placement.get(), topics.values(), factor, topic, before, partitions);
     }
 
-    private static Rejected noGroups(int factor) {
-        return new Rejected(
-                Reason.UNAVAILABLE,
+    private static Result.Rejected<TopicView> noGroups(int factor) {
+        return new Result.Rejected<>(
+                TopicError.UNAVAILABLE,
                 "No raft group has replication factor %d now; retry later".formatted(factor));
     }
 
@@ -321,15 +320,15 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    private TopicChangeOutcome grow(
+    private Result<TopicView> grow(
             String name, int partitions, boolean legacy, List<Pin> assigned) {
         TopicView topic = topics.get(name);
         if (topic == null) {
             return notFound(name);
         }
         if (partitions <= topic.partitions()) {
-            return new Rejected(
-                    Reason.BAD_PARTITIONS,
+            return new Result.Rejected<>(
+                    TopicError.BAD_PARTITIONS,
                     "Topic '%s' already has %d partitions; the new count (%d) must be higher"
                             .formatted(topic.name(), topic.partitions(), partitions));
         }
@@ -359,7 +358,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         topic.serials()));
     }
 
-    private TopicChangeOutcome configure(Configure request, boolean legacy) {
+    private Result<TopicView> configure(Configure request, boolean legacy) {
         TopicView topic = topics.get(request.name());
         if (topic == null) {
             return notFound(request.name());
@@ -387,9 +386,9 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         topic.serials()));
     }
 
-    private Done put(TopicView topic) {
+    private Result.Applied<TopicView> put(TopicView topic) {
         topics.put(topic.storedName(), topic);
-        return new Done(topic);
+        return new Result.Applied<>(topic);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.topics.stream;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.Threads;
@@ -11,7 +12,7 @@ import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -103,12 +104,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 : CompletableFuture.completedFuture("");
     }
 
-    private String errorMessage(TopicChangeOutcome outcome) {
+    private String errorMessage(Result<TopicView> outcome) {
         return switch (outcome) {
-            case TopicChangeOutcome.Done _ -> "";
-            case TopicChangeOutcome.Rejected(var reason, String message) ->
-                    reason == TopicChangeOutcome.Reason.EXISTS ? "" : message;
-            case TopicChangeOutcome.Unknown(String message) -> message;
+            case Result.Applied<TopicView> _ -> "";
+            case Result.Rejected(var reason, String message) ->
+                    reason == TopicError.EXISTS ? "" : message;
+            case Result.Unknown(String message) -> message;
         };
     }
 

@@ -2,9 +2,9 @@ package io.mainstay.topics.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
@@ -103,9 +103,10 @@ class GroupOwnershipTest {
         }
 
         @Override
-        public CompletableFuture<SettingsOutcome> changeOwner(String group, @Nullable String user) {
+        public CompletableFuture<Result<Result.Empty>> changeOwner(
+                String group, @Nullable String user) {
             owners.compute(group, (_, _) -> user);
-            return CompletableFuture.completedFuture(SettingsOutcome.DONE);
+            return CompletableFuture.completedFuture(Result.DONE);
         }
 
         @Override

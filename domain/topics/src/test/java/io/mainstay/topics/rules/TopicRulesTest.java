@@ -2,9 +2,10 @@ package io.mainstay.topics.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.TopicChange.Create;
-import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -131,7 +132,8 @@ class TopicRulesTest {
     }
 
     private static String rejection(Map<String, String> settings, boolean legacy) {
-        Rejected rejected = TopicRules.validate(new Create("t", 1, settings), null, legacy);
+        Result.Rejected<TopicView> rejected =
+                TopicRules.validate(new Create("t", 1, settings), null, legacy);
         return rejected == null ? "" : rejected.message();
     }
 

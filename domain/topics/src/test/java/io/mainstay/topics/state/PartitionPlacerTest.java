@@ -2,12 +2,13 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.GroupConstraints;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.TopicMetadataCommand;
 import io.mainstay.topics.command.TopicMetadataCommand.AssignedChange;
 import io.mainstay.topics.command.TopicMetadataCommand.PartitionName;
@@ -36,11 +37,11 @@ class PartitionPlacerTest {
     private final TopicsMachine machine =
             new TopicsMachine(() -> new SlotMap(3), PartitionPlacerTest::placement);
 
-    private TopicChangeOutcome apply(TopicChange change) {
+    private Result<TopicView> apply(TopicChange change) {
         return apply(new TopicMetadataCommand.Change(new UUID(1, change.hashCode()), change));
     }
 
-    private TopicChangeOutcome apply(TopicMetadataCommand command) {
+    private Result<TopicView> apply(TopicMetadataCommand command) {
         return machine.apply(
                         0,
                         0,
@@ -51,7 +52,7 @@ class PartitionPlacerTest {
     }
 
     private List<Integer> groupsAfter(TopicChange change) {
-        return ((TopicChangeOutcome.Done) apply(change)).topic().raftGroups();
+        return ((Result.Applied<TopicView>) apply(change)).value().raftGroups();
     }
 
     @Test
@@ -80,7 +81,7 @@ class PartitionPlacerTest {
     @Test
     void factorWithoutGroupsCreatesNoTopic() {
         assertThat(apply(new TopicChange.Create("t", 1, Map.of(), 5)))
-                .isInstanceOf(TopicChangeOutcome.Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         machine.publish(0);
         assertThat(machine.view().all()).isEmpty();
     }
@@ -117,7 +118,7 @@ class PartitionPlacerTest {
                                                 new TopicChange.Grow("t", 3),
                                                 List.of(pin, pin))),
                                 apply(new Reassign(other, both.subList(0, 1)))))
-                .hasOnlyElementsOfType(TopicChangeOutcome.Rejected.class);
+                .hasOnlyElementsOfType(Result.Rejected.class);
         assertThat(machine.constraints().pinOf(4)).isEqualTo(pin.nodes());
         apply(new Reassign(other, both));
         assertThat(machine.constraints().pinOf(4)).isEqualTo(other.nodes());

@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.Result;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -24,7 +26,7 @@ public interface JobScheduler {
 
     /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
     /// and `lastGid`.
-    void put(ScheduledJob job, Consumer<JobOutcome> done);
+    void put(ScheduledJob job, Consumer<Result<Result.Empty>> done);
 
-    void remove(String name, Consumer<JobOutcome> done);
+    void remove(String name, Consumer<Result<Result.Empty>> done);
 }

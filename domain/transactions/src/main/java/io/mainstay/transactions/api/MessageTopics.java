@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.Result;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -24,10 +26,11 @@ public interface MessageTopics {
 
     /// Adds an address to a topic, and creates the topic if necessary. If the address is subscribed
     /// already, updates its remark.
-    void subscribe(String topic, String address, String remark, Consumer<MessageTopicOutcome> done);
+    void subscribe(
+            String topic, String address, String remark, Consumer<Result<Result.Empty>> done);
 
     /// Removes an address from a topic. The topic remains even if it has no subscribers left.
-    void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done);
+    void unsubscribe(String topic, String address, Consumer<Result<Result.Empty>> done);
 
-    void delete(String topic, Consumer<MessageTopicOutcome> done);
+    void delete(String topic, Consumer<Result<Result.Empty>> done);
 }

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Tag;
@@ -34,6 +35,25 @@ public sealed interface TransactionOutcome {
     /// The change may or may not have been applied. Every change is idempotent, so a retry is safe.
     @Tag(5)
     record Unknown(String message) implements TransactionOutcome {}
+
+    default Result<GlobalTransaction> toResult() {
+        return switch (this) {
+            case Done(var transaction) -> new Result.Applied<>(transaction);
+            case NotFound _ ->
+                    new Result.Rejected<>(Result.Kind.NOT_FOUND, "Transaction not found");
+            case Conflict(var _, String message) ->
+                    new Result.Rejected<>(Result.Kind.CONFLICT, message);
+            case Rejected(Reason reason, String message) ->
+                    new Result.Rejected<>(
+                            switch (reason) {
+                                case INVALID -> Result.Kind.INVALID;
+                                case LIMIT -> Result.Kind.LIMIT;
+                                case UNAVAILABLE -> Result.Kind.UNAVAILABLE;
+                            },
+                            message);
+            case Unknown(String message) -> new Result.Unknown<>(message);
+        };
+    }
 
     /// The numbers are sent to other nodes.
     enum Reason implements NumberedEnum {

@@ -2,6 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -11,7 +12,6 @@ import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.SubmitOptions;
@@ -19,6 +19,7 @@ import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
@@ -48,12 +49,12 @@ final class JobService {
     private final TransactionService transactions;
     private final Clock clock;
     private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("jobs");
-    private final ReplicatedService<ScheduledJobMachine, JobOutcome> service =
+    private final ReplicatedService<ScheduledJobMachine, TableReply> service =
             ReplicatedService.builder(
                             MachineId.JOBS,
                             group -> group.id() == GROUP,
                             _ -> new ScheduledJobMachine())
-                    .replies(JobOutcome.CODEC)
+                    .replies(TableReply.CODEC)
                     .query(TransactionQueries.JOBS)
                     .query(TransactionQueries.JOB_COUNT)
                     .build();
@@ -96,18 +97,18 @@ final class JobService {
         return replica == null ? clock.wallMs() : replica.group().timeMs();
     }
 
-    void put(ScheduledJob job, Consumer<JobOutcome> done) {
+    void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
         if (!NAME.matcher(QualifiedName.nameOf(job.name())).matches()) {
             done.accept(
-                    new JobOutcome.Rejected(
-                            false,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "Invalid job name: it must have 1 to 80 characters from A-Z, a-z, 0-9, '.', '_' and '-'"));
             return;
         }
         if (job.payload().length() > JobScheduler.MAX_PAYLOAD_CHARS) {
             done.accept(
-                    new JobOutcome.Rejected(
-                            false,
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID,
                             "Job payload is too long: the limit is %d characters"
                                     .formatted(JobScheduler.MAX_PAYLOAD_CHARS)));
             return;
@@ -116,18 +117,20 @@ final class JobService {
         try {
             next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs());
         } catch (IllegalArgumentException e) {
-            done.accept(new JobOutcome.Rejected(false, String.valueOf(e.getMessage())));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, String.valueOf(e.getMessage())));
             return;
         }
         if (next == ScheduledJob.NEVER) {
-            done.accept(new JobOutcome.Rejected(false, "The scheduled time is in the past"));
+            done.accept(
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID, "The scheduled time is in the past"));
             return;
         }
         Optional<String> problem = transactions.validate(draft(job, "job"));
         if (problem.isPresent() || job.target().isEmpty()) {
             done.accept(
-                    new JobOutcome.Rejected(
-                            false, problem.orElse("The job needs a target address")));
+                    new Result.Rejected<>(
+                            Result.Kind.INVALID, problem.orElse("The job needs a target address")));
             return;
         }
         String namespace = QualifiedName.namespaceOf(job.name());
@@ -143,8 +146,8 @@ final class JobService {
                                 (jobs, failure) -> {
                                     if (failure != null) {
                                         done.accept(
-                                                new JobOutcome.Rejected(
-                                                        true,
+                                                new Result.Rejected<>(
+                                                        Result.Kind.UNAVAILABLE,
                                                         GlobalTransactionCoordinator.messageOf(
                                                                 failure)));
                                     } else if (jobs.size() >= limit
@@ -152,8 +155,9 @@ final class JobService {
                                                     .map(ScheduledJob::name)
                                                     .noneMatch(job.name()::equals)) {
                                         done.accept(
-                                                new JobOutcome.Rejected(
-                                                        false, quota.exceededMessage(namespace)));
+                                                new Result.Rejected<>(
+                                                        Result.Kind.INVALID,
+                                                        quota.exceededMessage(namespace)));
                                     } else {
                                         submit(put, false, done);
                                     }
@@ -174,31 +178,27 @@ final class JobService {
             }
 
             @Override
-            public void put(ScheduledJob job, Consumer<JobOutcome> done) {
+            public void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
                 JobService.this.put(job.withName(StoredNames.of(namespace, job.name())), done);
             }
 
             @Override
-            public void remove(String name, Consumer<JobOutcome> done) {
+            public void remove(String name, Consumer<Result<Result.Empty>> done) {
                 JobService.this.remove(StoredNames.of(namespace, name), done);
             }
         };
     }
 
-    void remove(String name, Consumer<JobOutcome> done) {
+    void remove(String name, Consumer<Result<Result.Empty>> done) {
         submit(new ScheduledJobCommand.Remove(name), true, done);
     }
 
     private void submit(
-            ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
+            ScheduledJobCommand command, boolean freesSpace, Consumer<Result<Result.Empty>> done) {
         service.write(
                 GROUP,
                 EncodedCommand.of(ScheduledJobCommand.CODEC, command, freesSpace),
-                result ->
-                        done.accept(
-                                result.orElse(
-                                        message -> new JobOutcome.Rejected(true, message),
-                                        JobOutcome.Unknown::new)));
+                result -> done.accept(result.flatMap(reply -> reply.toResult("job not found"))));
     }
 
     private TransactionDraft draft(ScheduledJob job, String gid) {
@@ -220,7 +220,7 @@ final class JobService {
     }
 
     /// @param latestMs the time of the last tick of this leader; `Long.MAX_VALUE` before the first
-    private void tick(Replica<ScheduledJobMachine, JobOutcome> leader, AtomicLong latestMs) {
+    private void tick(Replica<ScheduledJobMachine, TableReply> leader, AtomicLong latestMs) {
         long nowMs = leader.group().timeMs();
         if (nowMs < latestMs.getAndSet(nowMs)) {
             rescheduleSkipped(leader);
@@ -228,7 +228,7 @@ final class JobService {
         fireDue(leader);
     }
 
-    private void fireDue(Replica<ScheduledJobMachine, JobOutcome> leader) {
+    private void fireDue(Replica<ScheduledJobMachine, TableReply> leader) {
         long nowMs = leader.group().timeMs();
         for (ScheduledJob job : leader.machine().all()) {
             if (job.nextMs() <= nowMs) {
@@ -238,7 +238,7 @@ final class JobService {
     }
 
     /// Finds the jobs that would skip runs, because their due time is from a clock that was ahead.
-    private void rescheduleSkipped(Replica<ScheduledJobMachine, JobOutcome> leader) {
+    private void rescheduleSkipped(Replica<ScheduledJobMachine, TableReply> leader) {
         long nowMs = leader.group().timeMs();
         long afterMs = nowMs + RESCHEDULE_INTERVAL.toMillis();
         for (ScheduledJob job : leader.machine().all()) {

@@ -1,16 +1,14 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
-import io.mainstay.transactions.api.MessageTopicOutcome;
-import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
 import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
@@ -18,6 +16,7 @@ import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
+import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.state.MessageTopicMachine;
 
@@ -40,12 +39,12 @@ final class MessageTopicService {
 
     private static final int GROUP = GroupKind.DATA.id(1);
 
-    private final ReplicatedService<MessageTopicMachine, MessageTopicOutcome> table =
+    private final ReplicatedService<MessageTopicMachine, TableReply> table =
             ReplicatedService.builder(
                             MachineId.MESSAGE_TOPICS,
                             group -> group.id() == GROUP,
                             _ -> new MessageTopicMachine())
-                    .replies(MessageTopicOutcome.CODEC)
+                    .replies(TableReply.CODEC)
                     .query(TransactionQueries.TOPICS)
                     .query(TransactionQueries.ALL_TOPICS)
                     .build();
@@ -60,23 +59,22 @@ final class MessageTopicService {
     }
 
     private void submit(
-            MessageTopicCommand command, boolean freesSpace, Consumer<MessageTopicOutcome> done) {
+            MessageTopicCommand command, boolean freesSpace, Consumer<Result<Result.Empty>> done) {
         table.write(
                 GROUP,
                 EncodedCommand.of(MessageTopicCommand.CODEC, command, freesSpace),
                 result ->
                         done.accept(
-                                result.orElse(
-                                        message -> new Rejected(true, message),
-                                        MessageTopicOutcome.Unknown::new)));
+                                result.flatMap(
+                                        reply -> reply.toResult("Topic or subscriber not found"))));
     }
 
     void subscribe(
-            String topic, String address, String remark, Consumer<MessageTopicOutcome> done) {
+            String topic, String address, String remark, Consumer<Result<Result.Empty>> done) {
         Optional<String> problem =
                 validateSubscription(QualifiedName.nameOf(topic), address, remark);
         if (problem.isPresent()) {
-            done.accept(new Rejected(false, problem.get()));
+            done.accept(new Result.Rejected<>(Result.Kind.INVALID, problem.get()));
         } else {
             submit(
                     new MessageTopicCommand.Subscribe(topic, new Subscriber(address, remark)),
@@ -103,11 +101,11 @@ final class MessageTopicService {
                 : callers.validateTarget(address);
     }
 
-    void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
+    void unsubscribe(String topic, String address, Consumer<Result<Result.Empty>> done) {
         submit(new MessageTopicCommand.Unsubscribe(topic, address), true, done);
     }
 
-    void delete(String topic, Consumer<MessageTopicOutcome> done) {
+    void delete(String topic, Consumer<Result<Result.Empty>> done) {
         submit(new MessageTopicCommand.Delete(topic), true, done);
     }
 
@@ -134,20 +132,20 @@ final class MessageTopicService {
                     String topic,
                     String address,
                     String remark,
-                    Consumer<MessageTopicOutcome> done) {
+                    Consumer<Result<Result.Empty>> done) {
                 MessageTopicService.this.subscribe(
                         StoredNames.of(namespace, topic), address, remark, done);
             }
 
             @Override
             public void unsubscribe(
-                    String topic, String address, Consumer<MessageTopicOutcome> done) {
+                    String topic, String address, Consumer<Result<Result.Empty>> done) {
                 MessageTopicService.this.unsubscribe(
                         StoredNames.of(namespace, topic), address, done);
             }
 
             @Override
-            public void delete(String topic, Consumer<MessageTopicOutcome> done) {
+            public void delete(String topic, Consumer<Result<Result.Empty>> done) {
                 MessageTopicService.this.delete(StoredNames.of(namespace, topic), done);
             }
         };

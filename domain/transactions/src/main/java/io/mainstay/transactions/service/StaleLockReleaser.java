@@ -1,6 +1,6 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.kernel.runtime.Result;
+import io.mainstay.common.Result;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup.LeadershipListener;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.timer.TimerTrigger;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;

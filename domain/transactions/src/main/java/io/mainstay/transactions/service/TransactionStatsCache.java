@@ -1,10 +1,10 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 

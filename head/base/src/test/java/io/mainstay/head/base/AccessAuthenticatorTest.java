@@ -2,11 +2,11 @@ package io.mainstay.head.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -84,7 +84,7 @@ class AccessAuthenticatorTest {
 
     @Test
     void passwordNeedsAFullCheckFirstAndTokenNeverDoes() throws Exception {
-        AccessAuthenticatorTest.<AccessOutcome>await(
+        AccessAuthenticatorTest.<Result<Long>>await(
                 done -> access.putUser("root", Role.ADMIN, "root password", done));
         assertThat(authenticator.isRequired()).isTrue();
         assertThat(authenticator.checkFast(ROOT)).isEqualTo(new AuthResult.NeedsFullCheck());
@@ -101,7 +101,7 @@ class AccessAuthenticatorTest {
                 .isEqualTo(new AuthResult.Denied());
 
         String token = access.newToken();
-        AccessAuthenticatorTest.<AccessOutcome>await(
+        AccessAuthenticatorTest.<Result<Long>>await(
                 done -> access.putToken("root", "ci", token, done));
         assertThat(authenticator.checkFast(new AuthCredentials.Bearer(token))).isEqualTo(root());
         assertThat(authenticator.checkFast(new AuthCredentials.Bearer("x")))

@@ -1,6 +1,7 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionOutcome;
@@ -55,14 +56,23 @@ interface DtmExchange {
 
     /// Calls `onDone` if the change was applied, and otherwise responds with an error.
     default void onOutcome(TransactionOutcome outcome, Consumer<TransactionOutcome.Done> onDone) {
-        switch (outcome) {
-            case TransactionOutcome.Done applied -> onDone.accept(applied);
-            case TransactionOutcome.NotFound() -> fail("Transaction not found");
-            case TransactionOutcome.Conflict(var _, String message) -> fail(message);
-            case TransactionOutcome.Rejected(var reason, String message) ->
-                    respondWithError(
-                            reason == TransactionOutcome.Reason.INVALID ? 400 : 503, "", message);
-            case TransactionOutcome.Unknown(String message) ->
+        onResult(
+                outcome.toResult(),
+                transaction -> onDone.accept(new TransactionOutcome.Done(transaction)));
+    }
+
+    /// Responds to a failure, or calls `onApplied`.
+    default <T> void onResult(Result<T> result, Consumer<T> onApplied) {
+        switch (result) {
+            case Result.Applied(T value) -> onApplied.accept(value);
+            case Result.Rejected(var reason, String message) -> {
+                switch (reason.kind()) {
+                    case NOT_FOUND, CONFLICT -> fail(message);
+                    case INVALID -> respondWithError(400, "", message);
+                    case LIMIT, UNAVAILABLE -> respondWithError(503, "", message);
+                }
+            }
+            case Result.Unknown(String message) ->
                     respondWithError(
                             503, "", "The outcome is unknown; retry the request: " + message);
         }

@@ -4,11 +4,11 @@ import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.Result;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.MessageTopic;
-import io.mainstay.transactions.api.MessageTopicOutcome;
 import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.TransactionBranch;
 
@@ -119,22 +119,8 @@ final class MessageTopicCalls {
                 : address;
     }
 
-    private static Consumer<MessageTopicOutcome> responder(DtmExchange exchange) {
-        return exchange.onLoop(
-                outcome -> {
-                    switch (outcome) {
-                        case MessageTopicOutcome.Done() -> exchange.succeed();
-                        case MessageTopicOutcome.NotFound() ->
-                                exchange.fail("Topic or subscriber not found");
-                        case MessageTopicOutcome.Rejected(boolean retryable, String message) ->
-                                exchange.respondWithError(retryable ? 503 : 400, "", message);
-                        case MessageTopicOutcome.Unknown(String message) ->
-                                exchange.respondWithError(
-                                        503,
-                                        "",
-                                        "The outcome is unknown; retry the request: " + message);
-                    }
-                });
+    private static Consumer<Result<Result.Empty>> responder(DtmExchange exchange) {
+        return exchange.onLoop(result -> exchange.onResult(result, _ -> exchange.succeed()));
     }
 
     private void query(DtmHttpExchange request) throws InvalidDtmRequestException {

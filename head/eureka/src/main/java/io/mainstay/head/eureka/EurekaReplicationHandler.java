@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
@@ -159,7 +159,7 @@ final class EurekaReplicationHandler {
         }
     }
 
-    private void onOutcome(int index, ChangeOutcome outcome) {
+    private void onOutcome(int index, Result<Long> outcome) {
         loop.runOnContext(
                 ignored -> {
                     results[index] =

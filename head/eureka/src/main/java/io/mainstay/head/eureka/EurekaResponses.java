@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.web.HttpResponses;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -15,24 +15,26 @@ final class EurekaResponses {
 
     /// Returns the HTTP status for an outcome. `successStatus` is 204 for a registration and 200
     /// otherwise.
-    static int status(ChangeOutcome outcome, int successStatus) {
+    static int status(Result<Long> outcome, int successStatus) {
         return switch (outcome) {
-            case ChangeOutcome.Done ignored -> successStatus;
-            case ChangeOutcome.NotFound ignored -> 404;
-            case ChangeOutcome.Unknown ignored -> 503;
-            case ChangeOutcome.Rejected rejected ->
-                    switch (rejected.reason()) {
+            case Result.Applied<Long> _ -> successStatus;
+            case Result.Unknown<Long> _ -> 503;
+            case Result.Rejected<Long> rejected ->
+                    switch (rejected.kind()) {
                         case INVALID -> 400;
+                        case NOT_FOUND -> 404;
                         // Netflix's server keeps the newer registration and reports success.
-                        case STALE -> successStatus;
+                        case CONFLICT -> successStatus;
                         case LIMIT, UNAVAILABLE -> 503;
                     };
         };
     }
 
-    static void sendOutcome(HttpServerRequest request, ChangeOutcome outcome, int successStatus) {
+    static void sendOutcome(HttpServerRequest request, Result<Long> outcome, int successStatus) {
         int status = status(outcome, successStatus);
-        if (status != successStatus && outcome instanceof ChangeOutcome.Rejected rejected) {
+        if (status != successStatus
+                && status != 404
+                && outcome instanceof Result.Rejected<Long> rejected) {
             sendError(request, status, rejected.message());
         } else {
             HttpResponses.empty(request, status);

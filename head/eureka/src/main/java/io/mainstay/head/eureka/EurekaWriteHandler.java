@@ -1,8 +1,8 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.SocketAddresses;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -190,7 +190,7 @@ final class EurekaWriteHandler {
 
     /// Outcomes arrive on the registry's threads, but responses must be written on the connection's
     /// event loop.
-    private static Consumer<ChangeOutcome> respondOnLoop(
+    private static Consumer<Result<Long>> respondOnLoop(
             HttpServerRequest request, int successStatus) {
         Context loop = Vertx.currentContext();
         return outcome ->

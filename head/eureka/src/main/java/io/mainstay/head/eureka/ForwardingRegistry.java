@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -31,30 +31,30 @@ abstract class ForwardingRegistry implements ServiceRegistry {
 
     @Override
     public void register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         registry.register(registration, origin, done);
     }
 
     @Override
-    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         registry.cancel(key, done);
     }
 
     @Override
     public void override(
-            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done) {
         registry.override(key, status, done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<Result<Long>> done) {
         registry.clearOverride(key, declared, done);
     }
 
     @Override
     public void putMetadata(
-            InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+            InstanceKey key, SortedMap<String, String> entries, Consumer<Result<Long>> done) {
         registry.putMetadata(key, entries, done);
     }
 
@@ -99,17 +99,17 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     }
 
     @Override
-    public void enableProtection(boolean enabled, Consumer<ChangeOutcome> done) {
+    public void enableProtection(boolean enabled, Consumer<Result<Long>> done) {
         registry.enableProtection(enabled, done);
     }
 
     @Override
-    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
+    public void overrideWeight(InstanceKey key, int weight, Consumer<Result<Long>> done) {
         registry.overrideWeight(key, weight, done);
     }
 
     @Override
-    public void releaseProtection(String namespace, String service, Consumer<ChangeOutcome> done) {
+    public void releaseProtection(String namespace, String service, Consumer<Result<Long>> done) {
         registry.releaseProtection(namespace, service, done);
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -22,13 +22,13 @@ final class PeerInboundRegistry extends ForwardingRegistry {
 
     @Override
     public void register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         outboxes.forEach(outbox -> outbox.onPeerRegistered(registration.key()));
         super.register(registration, origin, done);
     }
 
     @Override
-    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         outboxes.forEach(outbox -> outbox.onPeerCancelled(key));
         super.cancel(key, done);
     }

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -29,7 +29,7 @@ final class PeerOutboundRegistry extends ForwardingRegistry {
 
     @Override
     public void register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         super.register(
                 registration,
                 origin,
@@ -37,26 +37,26 @@ final class PeerOutboundRegistry extends ForwardingRegistry {
     }
 
     @Override
-    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         long ownerStamp = registry.instance(key).map(RegisteredInstance::ownerStampMs).orElse(0L);
         super.cancel(key, enqueueOnSuccess(key, EurekaPeerOutbox.CANCEL, ownerStamp, done));
     }
 
     @Override
     public void override(
-            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done) {
         super.override(key, status, enqueueOnSuccess(key, EurekaPeerOutbox.STATUS, 0, done));
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<Result<Long>> done) {
         super.clearOverride(key, declared, enqueueOnSuccess(key, EurekaPeerOutbox.STATUS, 0, done));
     }
 
     @Override
     public void putMetadata(
-            InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+            InstanceKey key, SortedMap<String, String> entries, Consumer<Result<Long>> done) {
         super.putMetadata(key, entries, enqueueOnSuccess(key, EurekaPeerOutbox.REGISTER, 0, done));
     }
 
@@ -69,10 +69,10 @@ final class PeerOutboundRegistry extends ForwardingRegistry {
         return outcome;
     }
 
-    private Consumer<ChangeOutcome> enqueueOnSuccess(
-            InstanceKey key, int flags, long stampMs, Consumer<ChangeOutcome> done) {
+    private Consumer<Result<Long>> enqueueOnSuccess(
+            InstanceKey key, int flags, long stampMs, Consumer<Result<Long>> done) {
         return outcome -> {
-            if (outcome instanceof ChangeOutcome.Done) {
+            if (outcome.isApplied()) {
                 enqueue(key, flags, stampMs);
             }
             done.accept(outcome);

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -40,7 +40,7 @@ final class MapRegistry implements ServiceRegistry {
 
     @Override
     public synchronized void register(
-            InstanceRegistration r, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+            InstanceRegistration r, ClientOrigin origin, Consumer<Result<Long>> done) {
         RegisteredInstance old = instances.get(r.key());
         revision++;
         ServiceInstanceStatus override =
@@ -70,37 +70,37 @@ final class MapRegistry implements ServiceRegistry {
                         revision,
                         revision);
         put(instance, old == null ? Kind.ADDED : Kind.MODIFIED);
-        done.accept(new ChangeOutcome.Done(revision));
+        done.accept(new Result.Applied<>(revision));
     }
 
     @Override
-    public synchronized void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    public synchronized void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         RegisteredInstance old = instances.remove(key);
         if (old == null) {
-            done.accept(new ChangeOutcome.NotFound());
+            done.accept(ServiceRegistry.NOT_FOUND);
             return;
         }
         revision++;
         recent.put(key, new Change(Kind.DELETED, old, revision, NOW_MS));
         views = build();
-        done.accept(new ChangeOutcome.Done(revision));
+        done.accept(new Result.Applied<>(revision));
     }
 
     @Override
     public void override(
-            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus status, Consumer<Result<Long>> done) {
         change(key, status, status, null, done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<Result<Long>> done) {
         change(key, declared, null, null, done);
     }
 
     @Override
     public void putMetadata(
-            InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
+            InstanceKey key, SortedMap<String, String> entries, Consumer<Result<Long>> done) {
         change(key, null, null, entries, done);
     }
 
@@ -109,10 +109,10 @@ final class MapRegistry implements ServiceRegistry {
             @Nullable ServiceInstanceStatus declared,
             @Nullable ServiceInstanceStatus override,
             @Nullable SortedMap<String, String> entries,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         RegisteredInstance old = instances.get(key);
         if (old == null) {
-            done.accept(new ChangeOutcome.NotFound());
+            done.accept(ServiceRegistry.NOT_FOUND);
             return;
         }
         TreeMap<String, String> metadata = new TreeMap<>(old.metadata());
@@ -145,7 +145,7 @@ final class MapRegistry implements ServiceRegistry {
                         revision,
                         old.registration());
         put(changed, Kind.MODIFIED);
-        done.accept(new ChangeOutcome.Done(revision));
+        done.accept(new Result.Applied<>(revision));
     }
 
     private void put(RegisteredInstance instance, Kind kind) {
@@ -246,18 +246,18 @@ final class MapRegistry implements ServiceRegistry {
     }
 
     @Override
-    public void enableProtection(boolean enabled, Consumer<ChangeOutcome> done) {
-        done.accept(new ChangeOutcome.Done(revision));
+    public void enableProtection(boolean enabled, Consumer<Result<Long>> done) {
+        done.accept(new Result.Applied<>(revision));
     }
 
     @Override
-    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
-        done.accept(new ChangeOutcome.NotFound());
+    public void overrideWeight(InstanceKey key, int weight, Consumer<Result<Long>> done) {
+        done.accept(ServiceRegistry.NOT_FOUND);
     }
 
     @Override
-    public void releaseProtection(String namespace, String service, Consumer<ChangeOutcome> done) {
-        done.accept(new ChangeOutcome.NotFound());
+    public void releaseProtection(String namespace, String service, Consumer<Result<Long>> done) {
+        done.accept(ServiceRegistry.NOT_FOUND);
     }
 
     @Override

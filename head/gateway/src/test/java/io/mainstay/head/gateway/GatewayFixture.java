@@ -1,10 +1,11 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterServices;
@@ -309,23 +310,24 @@ final class GatewayFixture implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> replace(
+        public CompletableFuture<Result<RouteChange>> replace(
                 RoutePlan plan, long expected, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change) {
+        public CompletableFuture<Result<RouteChange>> put(
+                RouteDefinition route, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change) {
+        public CompletableFuture<Result<RouteChange>> remove(String id, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change) {
+        public CompletableFuture<Result<RouteChange>> restore(long revision, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 

@@ -1,6 +1,8 @@
 package io.mainstay.head.grpc;
 
-import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.common.Result.Applied;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.common.Result.Unknown;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
@@ -128,23 +130,20 @@ final class RegistryFrameMapper {
                 .build();
     }
 
-    static byte[] result(long requestId, ChangeOutcome outcome) {
+    static byte[] result(long requestId, io.mainstay.common.Result<Long> outcome) {
         Result.Builder result = Result.newBuilder().setRequestId(requestId);
         switch (outcome) {
-            case ChangeOutcome.Done(long revision) ->
-                    result.setCode(Result.Code.DONE).setRevision(revision);
-            case ChangeOutcome.NotFound notFound ->
-                    result.setCode(Result.Code.NOT_FOUND).setMessage("There is no such instance.");
-            case ChangeOutcome.Rejected refused ->
+            case Applied(Long revision) -> result.setCode(Result.Code.DONE).setRevision(revision);
+            case Rejected<Long> rejected ->
                     result.setCode(
-                                    switch (refused.reason()) {
+                                    switch (rejected.kind()) {
                                         case INVALID -> Result.Code.INVALID;
+                                        case NOT_FOUND -> Result.Code.NOT_FOUND;
                                         case LIMIT -> Result.Code.LIMIT;
-                                        case STALE, UNAVAILABLE -> Result.Code.UNAVAILABLE;
+                                        case CONFLICT, UNAVAILABLE -> Result.Code.UNAVAILABLE;
                                     })
-                            .setMessage(refused.message());
-            case ChangeOutcome.Unknown unknown ->
-                    result.setCode(Result.Code.UNKNOWN).setMessage(unknown.message());
+                            .setMessage(rejected.message());
+            case Unknown(String message) -> result.setCode(Result.Code.UNKNOWN).setMessage(message);
         }
         return ServerFrame.newBuilder().setResult(result).build().toByteArray();
     }

@@ -6,12 +6,12 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.rpc.GrpcCallAccount;
 import io.mainstay.head.rpc.GrpcLogin;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -209,8 +209,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             send(
                     RegistryFrameMapper.result(
                             requestId,
-                            new ChangeOutcome.Rejected(
-                                    ChangeOutcome.Reason.LIMIT,
+                            new Result.Rejected<>(
+                                    Result.Kind.LIMIT,
                                     "A client process can register at most %d instances."
                                             .formatted(GrpcLimits.MAX_INSTANCES))));
             return;
@@ -227,7 +227,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         }
     }
 
-    private java.util.function.Consumer<ChangeOutcome> responder(long requestId) {
+    private java.util.function.Consumer<Result<Long>> responder(long requestId) {
         return outcome -> send(RegistryFrameMapper.result(requestId, outcome));
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.common.memory.MemoryAccount;
 import io.mainstay.common.memory.MemoryPool;
@@ -472,9 +471,9 @@ class RegistryStreamTest {
             assertThat(node.registry.view("team-a").services()).containsOnlyKeys("ORDERS");
         }
         user("root", Role.ADMIN);
-        CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
+        CompletableFuture<io.mainstay.common.Result<Long>> done = new CompletableFuture<>();
         node.access.putUser("ann", Role.SERVICE, List.of("team-a"), "a password", done::complete);
-        assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(done.get(60, TimeUnit.SECONDS).isApplied()).isTrue();
         try (GrpcRegistryTestClient own =
                         new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true);
                 GrpcRegistryTestClient other =
@@ -542,16 +541,17 @@ class RegistryStreamTest {
         assertThat("" + client.status().getDescription()).contains(message);
     }
 
-    private static void applyChange(Consumer<Consumer<AccessOutcome>> change) throws Exception {
-        CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
+    private static void applyChange(Consumer<Consumer<io.mainstay.common.Result<Long>>> change)
+            throws Exception {
+        CompletableFuture<io.mainstay.common.Result<Long>> done = new CompletableFuture<>();
         change.accept(done::complete);
-        assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(done.get(60, TimeUnit.SECONDS).isApplied()).isTrue();
     }
 
     private void user(String name, Role role) throws Exception {
-        CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
+        CompletableFuture<io.mainstay.common.Result<Long>> done = new CompletableFuture<>();
         node.access.putUser(name, role, "a password", done::complete);
-        assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(done.get(60, TimeUnit.SECONDS).isApplied()).isTrue();
     }
 
     private static String basic(String user, String password) {

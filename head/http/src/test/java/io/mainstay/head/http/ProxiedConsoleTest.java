@@ -3,9 +3,9 @@ package io.mainstay.head.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.AdminFixture.Response;
 import io.mainstay.head.web.PublicUrl;
 
@@ -36,9 +36,9 @@ class ProxiedConsoleTest {
     @BeforeEach
     void open() throws Exception {
         api = new AdminFixture(directory, true, PublicUrl.parse(ORIGIN));
-        CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> made = new CompletableFuture<>();
         api.access.putUser("root", Role.ADMIN, AdminFixture.ROOT_PASSWORD, made::complete);
-        assertThat(made.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
+        assertThat(made.get(60, TimeUnit.SECONDS)).isInstanceOf(Result.Applied.class);
     }
 
     @AfterEach
@@ -85,7 +85,7 @@ class ProxiedConsoleTest {
     /// Behind a proxy all clients appear local, and guest's password is well known.
     @Test
     void guestIsRejected() throws Exception {
-        CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> made = new CompletableFuture<>();
         api.access.putTaggedUser(
                 "guest",
                 List.of("administrator"),

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -232,11 +232,11 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                 .thenApply(
                         outcome ->
                                 switch (outcome) {
-                                    case TopicChangeOutcome.Done _ ->
+                                    case Result.Applied<TopicView> _ ->
                                             new AlterResult(Errors.NONE, null);
-                                    case TopicChangeOutcome.Rejected(var reason, String message) ->
+                                    case Result.Rejected(var reason, String message) ->
                                             new AlterResult(TopicCalls.error(reason), message);
-                                    case TopicChangeOutcome.Unknown(String message) ->
+                                    case Result.Unknown(String message) ->
                                             new AlterResult(Errors.REQUEST_TIMED_OUT, message);
                                 });
     }

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -60,15 +60,15 @@ record GroupConfigs(GroupSettingStore settings) {
         return setting.isNumber() ? ConfigType.INT : ConfigType.STRING;
     }
 
-    CompletableFuture<SettingsOutcome> alter(
+    CompletableFuture<Result<Result.Empty>> alter(
             String group, Map<String, @Nullable String> changes, boolean validateOnly) {
         String problem =
                 group.isEmpty() ? "Group name must not be empty" : GroupSetting.validate(changes);
         return problem != null || validateOnly
                 ? CompletableFuture.completedFuture(
                         problem == null
-                                ? SettingsOutcome.DONE
-                                : new SettingsOutcome.Invalid(problem))
+                                ? Result.DONE
+                                : new Result.Rejected<>(Result.Kind.INVALID, problem))
                 : settings.change(group, changes);
     }
 }

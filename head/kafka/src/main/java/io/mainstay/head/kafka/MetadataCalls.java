@@ -1,11 +1,12 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.AdvertisedAddress;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
@@ -132,8 +133,8 @@ record MetadataCalls(
                         : internal.get();
         return created.thenApply(
                 outcome -> {
-                    if (outcome instanceof TopicChangeOutcome.Rejected(var reason, String message)
-                            && reason == TopicChangeOutcome.Reason.QUOTA_EXCEEDED) {
+                    if (outcome instanceof Result.Rejected(var reason, String message)
+                            && reason == TopicError.QUOTA_EXCEEDED) {
                         // The response has no field for the message.
                         AuditLog.denied(
                                 permissions.user().name(),

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.QuotaEntity;
 import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaStore.Change;
-import io.mainstay.topics.api.SettingsOutcome;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -69,7 +69,7 @@ record QuotaCalls(QuotaStore quotas) {
     }
 
     private static void fail(
-            AlterClientQuotasResponseData.EntryData entry, SettingsOutcome outcome) {
+            AlterClientQuotasResponseData.EntryData entry, Result<Result.Empty> outcome) {
         entry.setErrorCode(SettingsErrors.of(outcome, Errors.INVALID_REQUEST).code())
                 .setErrorMessage(outcome.message());
     }

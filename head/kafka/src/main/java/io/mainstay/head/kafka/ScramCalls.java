@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.ScramSecret;
 import io.mainstay.access.api.UserInfo;
+import io.mainstay.common.Result;
 
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -207,8 +207,9 @@ record ScramCalls(AccessControl access) {
                 secret,
                 outcome -> {
                     switch (outcome) {
-                        case AccessOutcome.Done _ -> addResult(response, name, Errors.NONE, null);
-                        case AccessOutcome.NotFound _ ->
+                        case Result.Applied<Long> _ -> addResult(response, name, Errors.NONE, null);
+                        case Result.Rejected<Long> missing
+                                when missing.kind() == Result.Kind.NOT_FOUND ->
                                 addResult(response, name, Errors.RESOURCE_NOT_FOUND, UNKNOWN_USER);
                         default ->
                                 addResult(

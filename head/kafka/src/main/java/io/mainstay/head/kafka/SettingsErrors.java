@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.SettingsOutcome;
+import io.mainstay.common.Result;
 
 import org.apache.kafka.common.protocol.Errors;
 
@@ -10,12 +10,12 @@ final class SettingsErrors {
     private SettingsErrors() {}
 
     /// @param invalid the request's error for a change that can never succeed
-    static Errors of(SettingsOutcome outcome, Errors invalid) {
+    static Errors of(Result<Result.Empty> outcome, Errors invalid) {
         return switch (outcome) {
-            case SettingsOutcome.Done _ -> Errors.NONE;
-            case SettingsOutcome.Invalid _ -> invalid;
-            case SettingsOutcome.Unavailable _ -> Errors.COORDINATOR_NOT_AVAILABLE;
-            case SettingsOutcome.Unknown _ -> Errors.REQUEST_TIMED_OUT;
+            case Result.Applied<Result.Empty> _ -> Errors.NONE;
+            case Result.Rejected<Result.Empty> rejected ->
+                    rejected.isRetriable() ? Errors.COORDINATOR_NOT_AVAILABLE : invalid;
+            case Result.Unknown<Result.Empty> _ -> Errors.REQUEST_TIMED_OUT;
         };
     }
 }

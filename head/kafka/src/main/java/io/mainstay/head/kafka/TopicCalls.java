@@ -1,8 +1,9 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -311,14 +312,14 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         return sameTopic.getFirst();
     }
 
-    private CompletableFuture<TopicChangeOutcome> apply(
+    private CompletableFuture<Result<TopicView>> apply(
             TopicChange change, List<List<Integer>> assignment, boolean validateOnly) {
         return validateOnly ? logs.dryRun(change) : logs.change(change, assignment);
     }
 
     /// Starts a change, which may throw if it is invalid, and reports its outcome.
     private static CompletableFuture<?> attempt(
-            Supplier<CompletableFuture<TopicChangeOutcome>> change,
+            Supplier<CompletableFuture<Result<TopicView>>> change,
             Consumer<TopicView> onDone,
             BiConsumer<Errors, @Nullable String> onError) {
         try {
@@ -330,14 +331,14 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
     }
 
     static void report(
-            TopicChangeOutcome outcome,
+            Result<TopicView> outcome,
             Consumer<TopicView> onDone,
             BiConsumer<Errors, @Nullable String> onError) {
         switch (outcome) {
-            case TopicChangeOutcome.Done(TopicView topic) -> onDone.accept(topic);
-            case TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason reason, String message) ->
+            case Result.Applied(TopicView topic) -> onDone.accept(topic);
+            case Result.Rejected(Result.Reason reason, String message) ->
                     onError.accept(error(reason), message);
-            case TopicChangeOutcome.Unknown(String message) ->
+            case Result.Unknown(String message) ->
                     onError.accept(Errors.REQUEST_TIMED_OUT, message);
         }
     }
@@ -346,8 +347,8 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenRun(then);
     }
 
-    static Errors error(TopicChangeOutcome.Reason reason) {
-        return switch (reason) {
+    static Errors error(Result.Reason reason) {
+        return switch (TopicError.of(reason)) {
             case EXISTS -> Errors.TOPIC_ALREADY_EXISTS;
             case NOT_FOUND -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case BAD_NAME -> Errors.INVALID_TOPIC_EXCEPTION;

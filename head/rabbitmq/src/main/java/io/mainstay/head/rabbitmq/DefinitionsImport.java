@@ -1,6 +1,5 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
@@ -210,16 +209,7 @@ final class DefinitionsImport {
                 admin,
                 () ->
                         RabbitUserCalls.put(services, name, tags, secret, limits)
-                                .thenApply(DefinitionsImport::errorOf));
-    }
-
-    private static String errorOf(AccessOutcome outcome) {
-        return switch (outcome) {
-            case AccessOutcome.Done done -> "";
-            case AccessOutcome.NotFound notFound -> "not found";
-            case AccessOutcome.Rejected rejected -> rejected.message();
-            case AccessOutcome.Unknown unknown -> unknown.message();
-        };
+                                .thenApply(outcome -> outcome.message()));
     }
 
     private Item parseVhost(RabbitJsonBody item) throws ManagementApiException {

@@ -2,9 +2,9 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
@@ -31,18 +31,18 @@ final class GuestUserBootstrap {
 
     private GuestUserBootstrap() {}
 
-    /// Completes with [AccessOutcome.Done] when other users can be created.
-    static CompletableFuture<AccessOutcome> persistGuest(ManagementServices services) {
+    /// Completes with [Result.Applied] when other users can be created.
+    static CompletableFuture<Result<Long>> persistGuest(ManagementServices services) {
         AccessControl access = services.access();
         if (access.isAuthRequired()) {
-            return CompletableFuture.completedFuture(new AccessOutcome.Done(access.revision()));
+            return CompletableFuture.completedFuture(new Result.Applied<>(access.revision()));
         }
         warnAuthRequired(services);
         LOG.info(
                 "Creating user {} with password {}: an administrator restricted to localhost, until it is deleted",
                 AccessLimits.GUEST,
                 AccessLimits.GUEST);
-        CompletableFuture<AccessOutcome> created = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> created = new CompletableFuture<>();
         access.putTaggedUser(
                 AccessLimits.GUEST,
                 List.of(UserTags.ADMINISTRATOR),
@@ -50,7 +50,7 @@ final class GuestUserBootstrap {
                 created::complete);
         return created.thenCompose(
                 outcome ->
-                        outcome instanceof AccessOutcome.Done
+                        outcome.isApplied()
                                 ? grantGuestPermission(services).thenApply(granted -> outcome)
                                 : CompletableFuture.completedFuture(outcome));
     }

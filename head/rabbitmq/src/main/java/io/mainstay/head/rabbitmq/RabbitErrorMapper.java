@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyOutcome;
 
 /// Maps domain outcomes to the error responses of RabbitMQ's management API. This is the only such
@@ -31,17 +31,17 @@ final class RabbitErrorMapper {
         };
     }
 
-    static void requireDone(AccessOutcome outcome) throws ManagementApiException {
+    static void requireDone(Result<Long> outcome) throws ManagementApiException {
         switch (outcome) {
-            case AccessOutcome.Done done -> {}
-            case AccessOutcome.NotFound notFound -> throw ManagementApiException.notFound();
-            case AccessOutcome.Rejected(AccessOutcome.Reason reason, String why) ->
-                    throw switch (reason) {
-                        case INVALID, LAST_ADMIN, IN_USE, LIMIT ->
-                                ManagementApiException.badRequest(why);
+            case Result.Applied<Long> done -> {}
+
+            case Result.Rejected(Result.Reason reason, String why) ->
+                    throw switch (reason.kind()) {
+                        case NOT_FOUND -> ManagementApiException.notFound();
+                        case INVALID, CONFLICT, LIMIT -> ManagementApiException.badRequest(why);
                         case UNAVAILABLE -> ManagementApiException.unavailable(why);
                     };
-            case AccessOutcome.Unknown(String why) -> throw ManagementApiException.unavailable(why);
+            case Result.Unknown(String why) -> throw ManagementApiException.unavailable(why);
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AccessConflict;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.HashAlgorithm;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
@@ -169,7 +170,7 @@ final class RabbitUserCalls {
     /// Creates or updates a user; see [GuestUserBootstrap].
     ///
     /// @param limits the user's limits, applied once the user exists
-    static CompletableFuture<AccessOutcome> put(
+    static CompletableFuture<Result<Long>> put(
             ManagementServices services,
             String name,
             List<String> tags,
@@ -178,7 +179,7 @@ final class RabbitUserCalls {
         return put(services, name, tags, secret)
                 .thenCompose(
                         outcome ->
-                                outcome instanceof AccessOutcome.Done
+                                outcome.isApplied()
                                         ? applyAll(services, limits).thenApply(ignored -> outcome)
                                         : CompletableFuture.completedFuture(outcome));
     }
@@ -197,25 +198,25 @@ final class RabbitUserCalls {
                 .isPresent();
     }
 
-    private static CompletableFuture<AccessOutcome> put(
+    private static CompletableFuture<Result<Long>> put(
             ManagementServices services, String name, List<String> tags, UserSecret secret) {
         if (isUnchanged(services.access(), name, tags, secret)) {
             return CompletableFuture.completedFuture(
-                    new AccessOutcome.Done(services.access().revision()));
+                    new Result.Applied<>(services.access().revision()));
         }
         if (name.equals(AccessLimits.GUEST)) {
             GuestUserBootstrap.warnAuthRequired(services);
         }
-        CompletableFuture<AccessOutcome> ready =
+        CompletableFuture<Result<Long>> ready =
                 name.equals(AccessLimits.GUEST)
-                        ? CompletableFuture.completedFuture(new AccessOutcome.Done(0))
+                        ? CompletableFuture.completedFuture(new Result.Applied<>(0L))
                         : GuestUserBootstrap.persistGuest(services);
         return ready.thenCompose(
                 outcome -> {
-                    if (!(outcome instanceof AccessOutcome.Done)) {
+                    if (!outcome.isApplied()) {
                         return CompletableFuture.completedFuture(outcome);
                     }
-                    CompletableFuture<AccessOutcome> created = new CompletableFuture<>();
+                    CompletableFuture<Result<Long>> created = new CompletableFuture<>();
                     services.access().putTaggedUser(name, tags, secret, created::complete);
                     return created;
                 });
@@ -231,25 +232,24 @@ final class RabbitUserCalls {
                 });
     }
 
-    private static CompletableFuture<AccessOutcome> remove(RabbitRequest request, String name) {
+    private static CompletableFuture<Result<Long>> remove(RabbitRequest request, String name) {
         ManagementServices services = request.services();
         AccessControl access = services.access();
         if (!services.config().loopback()
                 && access.users().size() == 1
                 && access.user(name).isPresent()) {
             return CompletableFuture.completedFuture(
-                    new AccessOutcome.Rejected(
-                            AccessOutcome.Reason.LAST_ADMIN,
+                    new Result.Rejected<>(
+                            AccessConflict.LAST_ADMIN,
                             name
                                     + " is the last user and cannot be deleted while this node is reachable from other machines"));
         }
-        CompletableFuture<AccessOutcome> removed = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> removed = new CompletableFuture<>();
         access.removeUser(name, removed::complete);
         return removed.thenCompose(
                 outcome -> {
                     AuditLog.log(request.caller().name(), "removal of user " + name, outcome);
-                    return outcome instanceof AccessOutcome.Done
-                                    || outcome instanceof AccessOutcome.NotFound
+                    return outcome.isApplied() || outcome.isRejectedAs(Result.Kind.NOT_FOUND)
                             ? DeletedUserCleanup.removePermissionsAndLimits(
                                             services.messaging().topology(), name)
                                     .thenApply(ignored -> outcome)
@@ -274,17 +274,16 @@ final class RabbitUserCalls {
                         throw ManagementApiException.badRequest(
                                 "key_missing: users, a list of names");
                     }
-                    CompletableFuture<AccessOutcome> all =
-                            CompletableFuture.completedFuture(new AccessOutcome.Done(0));
+                    CompletableFuture<Result<Long>> all =
+                            CompletableFuture.completedFuture(new Result.Applied<>(0L));
                     for (JsonNode user : users) {
                         String name = user.asString("");
                         all =
                                 all.thenCompose(
                                         before ->
-                                                before instanceof AccessOutcome.Done
-                                                                || before
-                                                                        instanceof
-                                                                        AccessOutcome.NotFound
+                                                before.isApplied()
+                                                                || before.isRejectedAs(
+                                                                        Result.Kind.NOT_FOUND)
                                                         ? remove(request, name)
                                                         : CompletableFuture.completedFuture(
                                                                 before));
@@ -292,7 +291,7 @@ final class RabbitUserCalls {
                     request.await(
                             all,
                             outcome -> {
-                                if (!(outcome instanceof AccessOutcome.NotFound)) {
+                                if (!outcome.isRejectedAs(Result.Kind.NOT_FOUND)) {
                                     RabbitErrorMapper.requireDone(outcome);
                                 }
                                 request.respondEmpty(204);

@@ -2,8 +2,8 @@ package io.mainstay.head.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.Result;
 import io.mainstay.head.rabbitmq.RabbitFixture.Response;
 
 import org.junit.jupiter.api.AfterEach;
@@ -180,7 +180,7 @@ class RabbitUsersTest {
 
     @Test
     void nodeUsersHaveTheTagsOfTheirRoles() throws Exception {
-        CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
+        CompletableFuture<Result<Long>> made = new CompletableFuture<>();
         node.access.putUser("root", Role.ADMIN, "root password", made::complete);
         made.get(60, TimeUnit.SECONDS);
         assertThat(node.get("/api/whoami").status()).isEqualTo(401);

@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -9,7 +10,6 @@ import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Reason;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -239,20 +239,13 @@ final class SeataCalls {
     }
 
     private static boolean isTransient(TransactionOutcome outcome) {
-        return outcome instanceof TransactionOutcome.Unknown
-                || (outcome instanceof TransactionOutcome.Rejected refused
-                        && refused.reason() != Reason.INVALID);
+        Result<GlobalTransaction> result = outcome.toResult();
+        return result.isRetriable() || result.isRejectedAs(Result.Kind.LIMIT);
     }
 
     /// Returns the error message for an outcome; empty for a success.
     static String problem(TransactionOutcome outcome) {
-        return switch (outcome) {
-            case TransactionOutcome.Done _ -> "";
-            case TransactionOutcome.NotFound _ -> "Transaction not found";
-            case TransactionOutcome.Conflict(var _, String message) -> message;
-            case TransactionOutcome.Rejected(var _, String message) -> message;
-            case TransactionOutcome.Unknown(String message) -> message;
-        };
+        return outcome.toResult().message();
     }
 
     /// Returns the response that carries the transaction's status.

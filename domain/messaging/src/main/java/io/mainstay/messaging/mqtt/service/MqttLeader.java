@@ -1,8 +1,8 @@
 package io.mainstay.messaging.mqtt.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Replica;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.MqttCommand;

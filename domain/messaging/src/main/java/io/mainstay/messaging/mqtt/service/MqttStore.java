@@ -1,6 +1,7 @@
 package io.mainstay.messaging.mqtt.service;
 
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -13,7 +14,6 @@ import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;

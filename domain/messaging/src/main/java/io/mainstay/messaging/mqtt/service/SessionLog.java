@@ -1,6 +1,6 @@
 package io.mainstay.messaging.mqtt.service;
 
-import io.mainstay.kernel.runtime.Result;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.MqttCommand;

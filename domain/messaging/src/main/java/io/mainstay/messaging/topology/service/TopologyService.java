@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;

@@ -2,6 +2,7 @@ package io.mainstay.messaging.mqtt.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
@@ -10,7 +11,6 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.kernel.runtime.Result;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.MqttApplicationMessage;

@@ -1,10 +1,11 @@
 package io.mainstay.transactions.job.state;
 
+
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
-import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
@@ -13,51 +14,51 @@ import io.mainstay.transactions.job.command.ScheduledJobCommand.Rescheduled;
 
 /// Stores all scheduled jobs. Hosted in the first data raft group, which also holds transactions.
 public final class ScheduledJobMachine
-        extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
+        extends TableMachine<ScheduledJob, ScheduledJobCommand, TableReply> {
 
     public ScheduledJobMachine() {
         super(MachineId.JOBS, ScheduledJobCommand.CODEC, ScheduledJob.CODEC);
     }
 
     @Override
-    public Applied<JobOutcome> apply(long offset, long timeMs, ScheduledJobCommand command) {
+    public Applied<TableReply> apply(long offset, long timeMs, ScheduledJobCommand command) {
         return Applied.of(
                 switch (command) {
                     case Put(ScheduledJob job) -> set(job);
                     case Remove(String name) ->
-                            remove(name) ? new JobOutcome.Done() : new JobOutcome.NotFound();
+                            remove(name) ? new TableReply.Done() : new TableReply.NotFound();
                     case Fired fired -> recordRun(fired);
                     case Rescheduled moved -> reschedule(moved);
                 });
     }
 
-    private JobOutcome set(ScheduledJob job) {
+    private TableReply set(ScheduledJob job) {
         if (find(job.name()) == null && size() >= JobScheduler.MAX_JOBS) {
-            return new JobOutcome.Rejected(
+            return new TableReply.Rejected(
                     false,
                     "Cannot create the job: the limit of %d jobs is reached".formatted(size()));
         }
         put(job);
-        return new JobOutcome.Done();
+        return new TableReply.Done();
     }
 
     /// Does nothing if the job has changed meanwhile, or if this run is already recorded.
-    private JobOutcome recordRun(Fired fired) {
+    private TableReply recordRun(Fired fired) {
         ScheduledJob job = find(fired.name());
         if (job == null || job.nextMs() != fired.dueMs()) {
-            return new JobOutcome.NotFound();
+            return new TableReply.NotFound();
         }
         put(job.withLastRun(fired.dueMs(), fired.gid(), fired.nextMs()));
-        return new JobOutcome.Done();
+        return new TableReply.Done();
     }
 
-    private JobOutcome reschedule(Rescheduled moved) {
+    private TableReply reschedule(Rescheduled moved) {
         ScheduledJob job = find(moved.name());
         if (job == null || job.nextMs() != moved.dueMs()) {
-            return new JobOutcome.NotFound();
+            return new TableReply.NotFound();
         }
         put(job.withLastRun(job.lastMs(), job.lastGid(), moved.nextMs()));
-        return new JobOutcome.Done();
+        return new TableReply.Done();
     }
 
     @Override

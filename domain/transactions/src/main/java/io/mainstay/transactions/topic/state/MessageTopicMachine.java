@@ -1,15 +1,16 @@
 package io.mainstay.transactions.topic.state;
 
+
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
-import io.mainstay.transactions.api.MessageTopicOutcome;
-import io.mainstay.transactions.api.MessageTopicOutcome.Done;
-import io.mainstay.transactions.api.MessageTopicOutcome.NotFound;
-import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
 import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.command.TableReply;
+import io.mainstay.transactions.command.TableReply.Done;
+import io.mainstay.transactions.command.TableReply.NotFound;
+import io.mainstay.transactions.command.TableReply.Rejected;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Delete;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Subscribe;
@@ -20,15 +21,14 @@ import java.util.List;
 
 /// Stores all message topics and their subscribers. Hosted in the first data raft group.
 public final class MessageTopicMachine
-        extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
+        extends TableMachine<MessageTopic, MessageTopicCommand, TableReply> {
 
     public MessageTopicMachine() {
         super(MachineId.MESSAGE_TOPICS, MessageTopicCommand.CODEC, MessageTopic.CODEC);
     }
 
     @Override
-    public Applied<MessageTopicOutcome> apply(
-            long offset, long timeMs, MessageTopicCommand command) {
+    public Applied<TableReply> apply(long offset, long timeMs, MessageTopicCommand command) {
         return Applied.of(
                 switch (command) {
                     case Subscribe(String topic, Subscriber subscriber) ->
@@ -38,7 +38,7 @@ public final class MessageTopicMachine
                 });
     }
 
-    private MessageTopicOutcome subscribe(String name, Subscriber subscriber) {
+    private TableReply subscribe(String name, Subscriber subscriber) {
         MessageTopic topic = find(name);
         if (topic == null) {
             if (size() == MessageTopics.MAX_TOPICS) {
@@ -66,7 +66,7 @@ public final class MessageTopicMachine
         return new Done();
     }
 
-    private MessageTopicOutcome unsubscribe(String name, String address) {
+    private TableReply unsubscribe(String name, String address) {
         MessageTopic topic = find(name);
         int index = topic == null ? -1 : findSubscriber(topic.subscribers(), address);
         if (topic == null || index < 0) {

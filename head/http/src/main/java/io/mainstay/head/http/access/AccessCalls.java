@@ -1,11 +1,11 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Resource;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.traffic.ClusterTraffic;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -180,7 +180,7 @@ final class AccessCalls {
             AdminRequest request, List<ClientProtocol> protocols, List<String> networks) {
         List<String> names = protocols.stream().map(ClientProtocol::externalName).toList();
         String scope = networks.isEmpty() ? "" : " for " + String.join(", ", networks);
-        Consumer<AccessOutcome> done =
+        Consumer<Result<Long>> done =
                 UserChangeResponses.responder(
                         request,
                         "ports " + String.join(", ", names) + " = closed" + scope,
@@ -201,7 +201,7 @@ final class AccessCalls {
                     protocols,
                     networks,
                     removed -> {
-                        if (removed instanceof AccessOutcome.Done) {
+                        if (removed.isApplied()) {
                             access.closePorts(local, done);
                         } else {
                             done.accept(removed);
@@ -222,7 +222,7 @@ final class AccessCalls {
         }
     }
 
-    private static Consumer<AccessOutcome> openedResponder(
+    private static Consumer<Result<Long>> openedResponder(
             AdminRequest request, List<AuthPort> ports) {
         List<String> names = ports.stream().map(AuthPort::externalName).toList();
         return UserChangeResponses.responder(

@@ -8,7 +8,8 @@ import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
-import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -269,11 +270,12 @@ final class NamespaceCalls {
                 || access.networkRules().stream().anyMatch(rule -> rule.namespace().equals(name));
     }
 
-    private void onHistoryRemoved(AdminRequest request, String name, DocumentOutcome outcome) {
-        if (outcome instanceof DocumentOutcome.Done) {
+    private void onHistoryRemoved(
+            AdminRequest request, String name, Result<DocumentWrite> outcome) {
+        if (outcome.isApplied()) {
             removeFromAccess(request, name);
-        } else if (outcome instanceof DocumentOutcome.Rejected rejected
-                && rejected.reason() == DocumentOutcome.Reason.CONFLICT) {
+        } else if (outcome instanceof Result.Rejected<DocumentWrite> rejected
+                && rejected.reason() == Result.Kind.CONFLICT) {
             respondInUse(request, name, Quota.DOCUMENTS.externalName());
         } else {
             respondUnavailable(request);

@@ -1,10 +1,10 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -136,7 +136,7 @@ final class UserCalls {
         List<String> closed = role == Role.CLIENT ? List.of() : portsClosedByNewUser.get();
         String generated = requestedPassword == null ? password : null;
         String home = Objects.requireNonNullElse(requestedHome, NamespaceName.DEFAULT);
-        Consumer<AccessOutcome> response =
+        Consumer<Result<Long>> response =
                 UserChangeResponses.responder(
                         request,
                         "new user "
@@ -270,7 +270,7 @@ final class UserCalls {
         }
     }
 
-    private static Consumer<AccessOutcome> responder(
+    private static Consumer<Result<Long>> responder(
             AdminRequest request, String name, String description) {
         return UserChangeResponses.responder(
                 request, description, 200, revision -> new ChangedUserJson(name, null, revision));
@@ -304,15 +304,14 @@ final class UserCalls {
                     "deleting the last user on a node bound to loopback");
             return;
         }
-        Consumer<AccessOutcome> response =
+        Consumer<Result<Long>> response =
                 UserChangeResponses.responder(
                         request, "removal of user " + name, 200, ChangedJson::new);
         access.removeUser(
                 name,
                 outcome -> {
                     boolean removed =
-                            outcome instanceof AccessOutcome.Done
-                                    || outcome instanceof AccessOutcome.NotFound;
+                            outcome.isApplied() || outcome.isRejectedAs(Result.Kind.NOT_FOUND);
                     if (messaging != null && removed) {
                         DeletedUserCleanup.removePermissionsAndLimits(messaging.topology(), name)
                                 .thenRun(() -> response.accept(outcome));

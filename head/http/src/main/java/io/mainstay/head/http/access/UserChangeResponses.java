@@ -1,7 +1,6 @@
 package io.mainstay.head.http.access;
 
-import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminRequest;
 
 import java.util.function.Consumer;
@@ -19,36 +18,14 @@ final class UserChangeResponses {
 
     /// Returns a callback that writes the outcome to the audit log and, on success, responds with
     /// the body that `body` builds from the revision.
-    static Consumer<AccessOutcome> responder(
+    static Consumer<Result<Long>> responder(
             AdminRequest request, String description, int status, LongFunction<Record> body) {
-        Consumer<AccessOutcome> response =
-                request.onLoop(outcome -> respond(request, outcome, status, body));
-        return outcome -> {
-            AdminAuditLog.log(request.principal(), description, outcome);
-            response.accept(outcome);
-        };
-    }
-
-    private static void respond(
-            AdminRequest request, AccessOutcome outcome, int status, LongFunction<Record> body) {
-        switch (outcome) {
-            case AccessOutcome.Done(long revision) -> request.respond(status, body.apply(revision));
-            case AccessOutcome.NotFound notFound ->
-                    request.respondError(404, "no-user", "user, token or access key not found", "");
-            case AccessOutcome.Rejected rejected ->
-                    request.respondError(
-                            switch (rejected.reason()) {
-                                case INVALID -> 400;
-                                case LAST_ADMIN, IN_USE -> 409;
-                                case LIMIT -> 413;
-                                case UNAVAILABLE -> 503;
-                            },
-                            rejected.reason().name(),
-                            rejected.message(),
-                            "");
-            case AccessOutcome.Unknown unknown ->
-                    request.respondError(
-                            503, "UNKNOWN", unknown.message(), "a retry of the same request");
-        }
+        return request.audited(
+                description,
+                result ->
+                        request.respondTo(
+                                result,
+                                "no-user",
+                                revision -> request.respond(status, body.apply(revision))));
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.head.http.documents;
 
-import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.configuration.api.DocumentWrite;
 
 /// A durable change of a document.
-record ChangedDocumentJson(long revision, DocumentOutcome.Effect effect) {}
+record ChangedDocumentJson(long revision, DocumentWrite.Effect effect) {}

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.documents;
 
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentArchive;
 import io.mainstay.configuration.api.DocumentAuthor;
@@ -7,9 +8,9 @@ import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
 import io.mainstay.configuration.api.DocumentTypes;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.BadRequestException;
@@ -152,7 +153,7 @@ final class DocumentArchiveCalls {
             permit.release();
             request.admin().respond(200, plan.result());
         } else {
-            Consumer<DocumentOutcome> responder =
+            Consumer<Result<DocumentWrite>> responder =
                     request.auditedResponder(
                             "import of "
                                     + plan.drafts().size()

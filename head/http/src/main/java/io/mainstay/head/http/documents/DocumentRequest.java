@@ -1,11 +1,12 @@
 package io.mainstay.head.http.documents;
 
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentArchive;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentKey;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.head.http.router.AdminAuditLog;
@@ -168,37 +169,19 @@ record DocumentRequest(AdminRequest admin, Documents documents, String namespace
         admin.respondError(503, "UNAVAILABLE", message, "a retry of the same request");
     }
 
-    Consumer<DocumentOutcome> auditedResponder(String action) {
+    Consumer<Result<DocumentWrite>> auditedResponder(String action) {
         return auditedResponder(
                 action, done -> new ChangedDocumentJson(done.revision(), done.effect()));
     }
 
     /// Audits the request now, and returns a callback that audits the outcome and responds.
-    Consumer<DocumentOutcome> auditedResponder(
-            String action, Function<DocumentOutcome.Done, Record> response) {
+    Consumer<Result<DocumentWrite>> auditedResponder(
+            String action, Function<DocumentWrite, Record> response) {
         AdminAuditLog.log(admin.principal(), action, "requested");
-        return admin.onLoop(
-                outcome -> {
-                    AdminAuditLog.log(
-                            admin.principal(), action, outcome.getClass().getSimpleName());
-                    switch (outcome) {
-                        case DocumentOutcome.Done done -> admin.respond(200, response.apply(done));
-                        case DocumentOutcome.Rejected(var reason, String message) ->
-                                admin.respondError(statusOf(reason), reason.name(), message, "");
-                        case DocumentOutcome.Unknown(String message) ->
-                                admin.respondError(
-                                        503, "UNKNOWN", message, "a retry of the same request");
-                    }
-                });
-    }
-
-    private static int statusOf(DocumentOutcome.Reason reason) {
-        return switch (reason) {
-            case INVALID -> 400;
-            case NOT_FOUND -> 404;
-            case CONFLICT -> 409;
-            case LIMIT -> 413;
-            case UNAVAILABLE -> 503;
-        };
+        return admin.audited(
+                action,
+                result ->
+                        admin.respondTo(
+                                result, write -> admin.respond(200, response.apply(write))));
     }
 }

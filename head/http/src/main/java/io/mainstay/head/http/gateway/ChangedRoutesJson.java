@@ -1,6 +1,6 @@
 package io.mainstay.head.http.gateway;
 
-import io.mainstay.gateway.api.GatewayOutcome;
+import io.mainstay.gateway.api.RouteChange;
 
 import java.util.List;
 
@@ -13,7 +13,7 @@ record ChangedRoutesJson(
         List<String> removed,
         List<String> notes) {
 
-    static ChangedRoutesJson of(GatewayOutcome.Done done, List<String> notes) {
+    static ChangedRoutesJson of(RouteChange done, List<String> notes) {
 
         return new ChangedRoutesJson(
                 done.version().revision(),

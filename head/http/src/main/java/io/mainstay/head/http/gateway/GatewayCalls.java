@@ -3,10 +3,12 @@ package io.mainstay.head.http.gateway;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.Gateway.ChangeInfo;
-import io.mainstay.gateway.api.GatewayOutcome;
+import io.mainstay.gateway.api.InvalidRoutes;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.file.RouteFileReader;
 import io.mainstay.gateway.file.RouteFileReader.Diagnostic;
 import io.mainstay.gateway.file.RouteFileReader.ReadResult;
@@ -311,43 +313,39 @@ final class GatewayCalls {
 
     static void respond(
             AdminRequest request,
-            CompletableFuture<GatewayOutcome> outcome,
+            CompletableFuture<Result<RouteChange>> outcome,
             String description,
             List<String> notes) {
-        var response =
-                request.<GatewayOutcome>onLoop(
+        Consumer<Result<RouteChange>> response =
+                request.onLoop(
                         result -> {
-                            switch (result) {
-                                case GatewayOutcome.Done done ->
-                                        request.respond(200, ChangedRoutesJson.of(done, notes));
-                                case GatewayOutcome.Rejected(var reason, List<String> problems) ->
-                                        respondRejected(
-                                                request, status(reason), reason.name(), problems);
-                                case GatewayOutcome.Unknown(String message) ->
-                                        request.respondError(
-                                                503,
-                                                "UNKNOWN",
-                                                message,
-                                                "a retry of the same request");
+                            if (result instanceof Result.Rejected(var reason, String message)) {
+                                // This API has always responded with 400 to routes above a limit.
+                                int status =
+                                        reason.kind() == Result.Kind.LIMIT
+                                                ? 400
+                                                : AdminRequest.statusOf(reason.kind());
+                                respondRejected(
+                                        request,
+                                        status,
+                                        reason.code(),
+                                        reason instanceof InvalidRoutes(var problems)
+                                                ? problems
+                                                : List.of(message));
+                            } else {
+                                request.respondTo(
+                                        result,
+                                        change ->
+                                                request.respond(
+                                                        200, ChangedRoutesJson.of(change, notes)));
                             }
                         });
         outcome.thenAccept(
                 result -> {
                     AdminAuditLog.log(
-                            request.principal(),
-                            description,
-                            result instanceof GatewayOutcome.Done ? "done" : result);
+                            request.principal(), description, result.isApplied() ? "done" : result);
                     response.accept(result);
                 });
-    }
-
-    private static int status(GatewayOutcome.Reason reason) {
-        return switch (reason) {
-            case INVALID, LIMIT -> 400;
-            case NOT_FOUND -> 404;
-            case CONFLICT -> 409;
-            case UNAVAILABLE -> 503;
-        };
     }
 
     static void respondRejected(

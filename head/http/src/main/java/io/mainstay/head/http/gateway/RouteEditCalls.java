@@ -1,9 +1,10 @@
 package io.mainstay.head.http.gateway;
 
+import io.mainstay.common.Result;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.Gateway.ChangeInfo;
-import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.api.RouteChange;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.RoutePlanError;
@@ -48,7 +49,7 @@ final class RouteEditCalls {
                     && (read == null || !RouteDiffer.isSame(find(read.plan(), id), current))) {
                 throw new RouteNamespaceGuard.Violation(
                         409,
-                        GatewayOutcome.Reason.CONFLICT.name(),
+                        Result.Kind.CONFLICT.name(),
                         "route '%s' %s changed since revision %d: load it again and repeat the change"
                                 .formatted(id, read == null ? "may have" : "has", revision),
                         "");
@@ -88,7 +89,7 @@ final class RouteEditCalls {
             return next;
         }
 
-        CompletableFuture<GatewayOutcome> store(
+        CompletableFuture<Result<RouteChange>> store(
                 AdminRequest request, Gateway gateway, ChangeInfo change)
                 throws RouteNamespaceGuard.Violation {
             RoutePlan next = checkedPlan(request);
@@ -168,7 +169,7 @@ final class RouteEditCalls {
             GatewayCalls.respondRejected(
                     request,
                     404,
-                    GatewayOutcome.Reason.NOT_FOUND.name(),
+                    Result.Kind.NOT_FOUND.name(),
                     List.of("There is no route '" + id + "'"));
             return;
         }

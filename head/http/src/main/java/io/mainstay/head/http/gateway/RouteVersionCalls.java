@@ -1,8 +1,8 @@
 package io.mainstay.head.http.gateway;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Result;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
@@ -81,7 +81,7 @@ final class RouteVersionCalls {
     private static void respondNotFound(AdminRequest request, String subject) {
         request.respondError(
                 404,
-                GatewayOutcome.Reason.NOT_FOUND.name(),
+                Result.Kind.NOT_FOUND.name(),
                 subject + " is not among the retained versions of the routes",
                 "");
     }

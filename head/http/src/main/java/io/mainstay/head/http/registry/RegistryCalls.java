@@ -2,6 +2,7 @@ package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -11,7 +12,6 @@ import io.mainstay.head.http.router.ChangedJson;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.SocketAddresses;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -211,7 +211,7 @@ final class RegistryCalls {
                                                     instance.get(),
                                                     leases.get(key.instanceId())))));
         } else {
-            respond(request, new ChangeOutcome.NotFound());
+            respond(request, ServiceRegistry.NOT_FOUND);
         }
     }
 
@@ -249,7 +249,7 @@ final class RegistryCalls {
     private void clearOverride(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
         String value = request.query("value", "");
-        Consumer<ChangeOutcome> done = responder(request, "status of " + key + " cleared");
+        Consumer<Result<Long>> done = responder(request, "status of " + key + " cleared");
         if (value.isEmpty()) {
             statusAfterOverride(key, declared -> registry.clearOverride(key, declared, done));
         } else {
@@ -285,9 +285,9 @@ final class RegistryCalls {
                         + namespace
                         + "/"
                         + (requested.isEmpty() ? "*" : requested);
-        Consumer<ChangeOutcome> response = responder(request, description);
+        Consumer<Result<Long>> response = responder(request, description);
         if (services.isEmpty()) {
-            response.accept(new ChangeOutcome.Done(0));
+            response.accept(new Result.Applied<>(0L));
             return;
         }
         AtomicInteger remaining = new AtomicInteger(services.size());
@@ -299,7 +299,7 @@ final class RegistryCalls {
                         // A service that has disappeared in the meantime has nothing to release.
                         if (remaining.decrementAndGet() == 0) {
                             response.accept(
-                                    requested.isEmpty() ? new ChangeOutcome.Done(0) : outcome);
+                                    requested.isEmpty() ? new Result.Applied<>(0L) : outcome);
                         }
                     });
         }
@@ -347,33 +347,18 @@ final class RegistryCalls {
 
     /// Returns a callback that writes the outcome to the audit log and responds on the request's
     /// event loop.
-    private static Consumer<ChangeOutcome> responder(AdminRequest request, String description) {
-        Consumer<ChangeOutcome> response = request.onLoop(outcome -> respond(request, outcome));
+    private static Consumer<Result<Long>> responder(AdminRequest request, String description) {
+        Consumer<Result<Long>> response = request.onLoop(outcome -> respond(request, outcome));
         return outcome -> {
             AdminAuditLog.log(request.principal(), description, outcome);
             response.accept(outcome);
         };
     }
 
-    private static void respond(AdminRequest request, ChangeOutcome outcome) {
-        switch (outcome) {
-            case ChangeOutcome.Done done -> request.respond(200, new ChangedJson(done.revision()));
-            case ChangeOutcome.NotFound notFound ->
-                    request.respondError(404, "no-instance", "instance not found", "");
-            case ChangeOutcome.Rejected rejected ->
-                    request.respondError(
-                            switch (rejected.reason()) {
-                                case INVALID -> 400;
-                                case STALE -> 409;
-                                case LIMIT -> 413;
-                                case UNAVAILABLE -> 503;
-                            },
-                            rejected.reason().name(),
-                            rejected.message(),
-                            "");
-            case ChangeOutcome.Unknown unknown ->
-                    request.respondError(
-                            503, "UNKNOWN", unknown.message(), "a retry of the same request");
-        }
+    private static void respond(AdminRequest request, Result<Long> outcome) {
+        request.respondTo(
+                outcome,
+                "no-instance",
+                revision -> request.respond(200, new ChangedJson(revision)));
     }
 }

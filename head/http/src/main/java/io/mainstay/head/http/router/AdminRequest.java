@@ -7,6 +7,7 @@ import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Decision;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
+import io.mainstay.common.Result;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RemoteAddresses;
 import io.mainstay.head.web.RequestBodyReader;
@@ -208,6 +209,48 @@ public record AdminRequest(
     /// @param allowed the values or actions that would be accepted; empty if obvious
     public void respondError(int status, String code, String message, String allowed) {
         AdminJson.sendError(http, status, code, message, allowed);
+    }
+
+    /// Calls `onApplied` with the value, or responds with the failure.
+    public <T> void respondTo(Result<T> result, Consumer<T> onApplied) {
+        switch (result) {
+            case Result.Applied(T value) -> onApplied.accept(value);
+            case Result.Rejected(var reason, String message) ->
+                    respondError(statusOf(reason.kind()), reason.code(), message, "");
+            case Result.Unknown(String message) ->
+                    respondError(503, "UNKNOWN", message, "a retry of the same request");
+        }
+    }
+
+    /// Like [#respondTo(Result,Consumer)], for a route that has its own error code for a missing resource.
+    public <T> void respondTo(Result<T> result, String notFoundCode, Consumer<T> onApplied) {
+        if (result.isRejectedAs(Result.Kind.NOT_FOUND)) {
+            respondError(404, notFoundCode, result.message(), "");
+        } else {
+            respondTo(result, onApplied);
+        }
+    }
+
+    public static int statusOf(Result.Kind kind) {
+        return switch (kind) {
+            case INVALID -> 400;
+            case NOT_FOUND -> 404;
+            case CONFLICT -> 409;
+            case LIMIT -> 413;
+            case UNAVAILABLE -> 503;
+        };
+    }
+
+    /// Returns a callback for any thread, which writes the result of a change to the audit log and
+    /// then calls `respond` on the connection's event loop.
+    ///
+    /// @param action describes the change, without secrets
+    public <T> Consumer<Result<T>> audited(String action, Consumer<Result<T>> respond) {
+        Consumer<Result<T>> response = onLoop(respond);
+        return result -> {
+            AdminAuditLog.log(principal, action, result);
+            response.accept(result);
+        };
     }
 
     /// Wraps a callback so that it runs on the connection's event loop, whichever thread calls it.

@@ -2,7 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
-import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminJson;
 import io.mainstay.head.http.router.AdminRequest;
@@ -14,7 +14,6 @@ import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.QuotaStore;
-import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.vertx.core.http.HttpMethod;
@@ -127,21 +126,13 @@ final class KafkaAccessCalls {
     }
 
     private static void respond(
-            AdminRequest request, String action, CompletableFuture<SettingsOutcome> change) {
+            AdminRequest request, String action, CompletableFuture<Result<Result.Empty>> change) {
         request.whenDone(
                 change,
-                outcome -> {
-                    AdminAuditLog.log(request.principal(), action, outcome);
-                    switch (outcome) {
-                        case SettingsOutcome.Done _ -> request.respond(200, new EmptyJson());
-                        case SettingsOutcome.Invalid(String message) ->
-                                request.respondError(400, "INVALID", message, "");
-                        case SettingsOutcome.Unavailable(String message) ->
-                                request.respondError(503, "UNAVAILABLE", message, "");
-                        case SettingsOutcome.Unknown(String message) ->
-                                request.respondError(
-                                        503, "UNKNOWN", message, "a retry of the same request");
-                    }
-                });
+                request.audited(
+                        action,
+                        result ->
+                                request.respondTo(
+                                        result, _ -> request.respond(200, new EmptyJson()))));
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -15,7 +16,6 @@ import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -346,22 +346,8 @@ final class TopicAdminCalls {
             TopicNamespace namespace,
             TopicChange change,
             Runnable onSuccess) {
-        Consumer<TopicChangeOutcome> response =
-                request.onLoop(
-                        outcome -> {
-                            switch (outcome) {
-                                case TopicChangeOutcome.Done _ -> onSuccess.run();
-                                case TopicChangeOutcome.Rejected(var reason, String message) ->
-                                        request.respondError(
-                                                status(reason), reason.name(), message, "");
-                                case TopicChangeOutcome.Unknown(String message) ->
-                                        request.respondError(
-                                                503,
-                                                "UNKNOWN",
-                                                message,
-                                                "a retry of the same request");
-                            }
-                        });
+        Consumer<Result<TopicView>> response =
+                request.onLoop(outcome -> request.respondTo(outcome, _ -> onSuccess.run()));
         namespace
                 .store()
                 .change(change)
@@ -370,18 +356,8 @@ final class TopicAdminCalls {
                             AdminAuditLog.log(
                                     request.principal(),
                                     change + TopicRouteFactory.inNamespace(namespace.name()),
-                                    outcome instanceof TopicChangeOutcome.Done ? "done" : "failed");
+                                    outcome.isApplied() ? "done" : "failed");
                             response.accept(outcome);
                         });
-    }
-
-    private static int status(TopicChangeOutcome.Reason reason) {
-        return switch (reason) {
-            case EXISTS, QUOTA_EXCEEDED -> 409;
-            case NOT_FOUND -> 404;
-            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING, BAD_REPLICATION_FACTOR, BAD_ASSIGNMENT ->
-                    400;
-            case UNAVAILABLE -> 503;
-        };
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.head.http.transactions;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -13,7 +14,6 @@ import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -139,8 +139,8 @@ record JobCalls(
     }
 
     /// Audits the request now, and returns a callback that audits the outcome and responds.
-    private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String change)
-            throws BadRequestException {
+    private static Consumer<Result<Result.Empty>> auditedResponder(
+            AdminRequest request, String change) throws BadRequestException {
         String action = change + AdminAuditLog.namespaceSuffix(request.namespace());
         AdminAuditLog.log(request.principal(), action, "requested");
         return request.onLoop(
@@ -152,16 +152,14 @@ record JobCalls(
                 });
     }
 
-    private static void respond(AdminRequest request, JobOutcome outcome) {
-        switch (outcome) {
-            case JobOutcome.Done _ -> request.respond(200, new NamedJson(request.pathParam(0)));
-            case JobOutcome.NotFound _ ->
-                    request.respondError(
-                            404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");
-            case JobOutcome.Rejected(boolean passing, String reason) ->
-                    request.respondError(passing ? 503 : 400, "refused", reason, "");
-            case JobOutcome.Unknown(String reason) ->
-                    request.respondError(503, "UNKNOWN", reason, "a retry of the same request");
+    private static void respond(AdminRequest request, Result<Result.Empty> outcome) {
+        String name = request.pathParam(0);
+        if (outcome.isRejectedAs(Result.Kind.NOT_FOUND)) {
+            request.respondError(404, "no-job", "job not found: '" + name + "'", "");
+        } else if (outcome instanceof Result.Rejected(var reason, String message)) {
+            request.respondError(AdminRequest.statusOf(reason.kind()), "refused", message, "");
+        } else {
+            request.respondTo(outcome, _ -> request.respond(200, new NamedJson(name)));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.mainstay.head.http.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.UserSecret;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.AdminFixture;
 import io.mainstay.head.http.AdminFixture.Response;
 
@@ -38,8 +38,8 @@ class AccessCallsTest {
     }
 
     /// Creates a user as RabbitMQ's management API and definitions import do.
-    private CompletableFuture<AccessOutcome> messagingUser(String name, String... tags) {
-        CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
+    private CompletableFuture<Result<Long>> messagingUser(String name, String... tags) {
+        CompletableFuture<Result<Long>> made = new CompletableFuture<>();
         api.access.putTaggedUser(
                 name,
                 List.of(tags),
@@ -52,7 +52,7 @@ class AccessCallsTest {
     void messagingUsersCloseOnlyMessagingAndUserRoutes() throws Exception {
         assertThat(api.get("/messaging/queues").status()).isEqualTo(200);
         assertThat(messagingUser("rabbit", "administrator").get())
-                .isInstanceOf(AccessOutcome.Done.class);
+                .isInstanceOf(Result.Applied.class);
 
         assertThat(api.get("/registry/services").status()).isEqualTo(200);
         assertThat(api.get("/overview").json().path("access").path("http").asString(""))
@@ -100,7 +100,7 @@ class AccessCallsTest {
         assertThat(api.put("/access", "{\"close\":[\"eureka\"]}").message())
                 .contains("cannot require credentials while there are no users");
         assertThat(messagingUser("rabbit", "administrator").get())
-                .isInstanceOf(AccessOutcome.Done.class);
+                .isInstanceOf(Result.Applied.class);
         String[] rabbit = AdminFixture.as("rabbit");
         assertThat(api.put("/registry/instances/CART/one", REGISTRATION).status()).isEqualTo(200);
         assertThat(api.get("/access").json().path("clients").toString())

@@ -1,15 +1,16 @@
 package io.mainstay.head.nacos.bridge;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.nacos.naming.NacosInstance;
 import io.mainstay.head.nacos.naming.NacosInstanceMapper;
 import io.mainstay.head.nacos.naming.NacosServiceCatalog;
 import io.mainstay.head.nacos.naming.NacosServiceName;
 import io.mainstay.head.nacos.wire.NacosException;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryConflict;
 import io.mainstay.registry.service.RegistryService;
 
 import org.jspecify.annotations.Nullable;
@@ -87,10 +88,11 @@ record BridgedServiceReconciler(
                 isRenewing);
     }
 
-    private static Consumer<ChangeOutcome> reportRejection(Consumer<String> problems) {
+    private static Consumer<Result<Long>> reportRejection(Consumer<String> problems) {
         return outcome -> {
-            if (outcome instanceof ChangeOutcome.Rejected rejected
-                    && rejected.reason() != ChangeOutcome.Reason.STALE) {
+            if (outcome instanceof Result.Rejected<Long> rejected
+                    && rejected.kind() != Result.Kind.NOT_FOUND
+                    && rejected.reason() != RegistryConflict.STALE) {
                 problems.accept(rejected.message());
             }
         };

@@ -4,13 +4,14 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentArchive;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentImportPermit;
 import io.mainstay.configuration.api.DocumentKey;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Precondition;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.transport.NacosHttpCall;
@@ -255,7 +256,7 @@ final class ConfigBulkHandler {
         }
         Precondition precondition =
                 policy == Policy.OVERWRITE ? Precondition.NONE : Precondition.ABSENT;
-        Consumer<DocumentOutcome> responder =
+        Consumer<Result<DocumentWrite>> responder =
                 ConfigOperations.whenDone(call, done -> onImported(call, keys, done));
         operations
                 .documents()
@@ -277,11 +278,10 @@ final class ConfigBulkHandler {
         }
     }
 
-    private static void onImported(
-            NacosHttpCall call, List<DocumentKey> keys, DocumentOutcome.Done done) {
+    private static void onImported(NacosHttpCall call, List<DocumentKey> keys, DocumentWrite done) {
         List<DocumentKey> skipped =
                 IntStream.range(0, keys.size())
-                        .filter(i -> done.effects().get(i) == DocumentOutcome.Effect.SKIPPED)
+                        .filter(i -> done.effects().get(i) == DocumentWrite.Effect.SKIPPED)
                         .mapToObj(keys::get)
                         .toList();
         respondImported(call, keys.size() - skipped.size(), skipped, List.of());

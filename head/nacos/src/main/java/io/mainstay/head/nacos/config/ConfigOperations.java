@@ -1,5 +1,6 @@
 package io.mainstay.head.nacos.config;
 
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.Document;
 import io.mainstay.configuration.api.DocumentAuthor;
 import io.mainstay.configuration.api.DocumentClient;
@@ -7,8 +8,8 @@ import io.mainstay.configuration.api.DocumentContent;
 import io.mainstay.configuration.api.DocumentDraft;
 import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentMetadata;
-import io.mainstay.configuration.api.DocumentOutcome;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.Documents;
 import io.mainstay.configuration.api.GrayRule;
 import io.mainstay.configuration.api.Precondition;
@@ -223,33 +224,16 @@ final class ConfigOperations {
                 call.remoteIp());
     }
 
-    static Consumer<DocumentOutcome> whenDone(NacosCall call, Consumer<DocumentOutcome.Done> next) {
+    static Consumer<Result<DocumentWrite>> whenDone(NacosCall call, Consumer<DocumentWrite> next) {
         return outcome ->
                 call.execute(
                         () -> {
-                            switch (outcome) {
-                                case DocumentOutcome.Done done -> next.accept(done);
-                                case DocumentOutcome.Rejected rejected ->
-                                        call.fail(
-                                                new NacosException(
-                                                        kindOf(rejected.reason()),
-                                                        rejected.message()));
-                                case DocumentOutcome.Unknown unknown ->
-                                        call.fail(
-                                                NacosException.unavailable(
-                                                        "The write may or may not be applied: "
-                                                                + unknown.message()));
+                            if (outcome instanceof Result.Applied(DocumentWrite write)) {
+                                next.accept(write);
+                            } else if (NacosException.of(outcome)
+                                    instanceof NacosException failure) {
+                                call.fail(failure);
                             }
                         });
-    }
-
-    private static NacosException.Kind kindOf(DocumentOutcome.Reason reason) {
-        return switch (reason) {
-            case INVALID -> NacosException.Kind.INVALID;
-            case NOT_FOUND -> NacosException.Kind.NOT_FOUND;
-            case CONFLICT -> NacosException.Kind.CONFLICT;
-            case LIMIT -> NacosException.Kind.LIMIT;
-            case UNAVAILABLE -> NacosException.Kind.UNAVAILABLE;
-        };
     }
 }

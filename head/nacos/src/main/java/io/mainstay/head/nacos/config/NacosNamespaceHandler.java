@@ -5,8 +5,9 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
-import io.mainstay.configuration.api.DocumentOutcome;
+import io.mainstay.common.Result;
 import io.mainstay.configuration.api.DocumentReader;
+import io.mainstay.configuration.api.DocumentWrite;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.transport.NacosHttpCall;
@@ -198,7 +199,7 @@ final class NacosNamespaceHandler {
         operations.documents().removeNamespace(namespace, respondTrue(call));
     }
 
-    private static Consumer<DocumentOutcome> respondTrue(NacosHttpCall call) {
+    private static Consumer<Result<DocumentWrite>> respondTrue(NacosHttpCall call) {
         return ConfigOperations.whenDone(call, _ -> call.value(out -> out.writeBoolean(true)));
     }
 

@@ -1,9 +1,9 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.transport.NacosConnection;
 import io.mainstay.head.nacos.wire.NacosException;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -148,9 +148,9 @@ final class ConnectionInstances implements RegistrySessionConnection {
         }
     }
 
-    private void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+    private void cancel(InstanceKey key, Consumer<Result<Long>> done) {
         if (session.releaseIfTakenOver(key)) {
-            done.accept(new ChangeOutcome.NotFound());
+            done.accept(ServiceRegistry.NOT_FOUND);
         } else {
             session.cancel(key, done);
         }

@@ -1,13 +1,14 @@
 package io.mainstay.head.nacos.naming;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.Result;
 import io.mainstay.head.nacos.transport.NacosHttpCall;
 import io.mainstay.head.nacos.transport.NacosRoutes;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosFields;
-import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegistryConflict;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.service.RegistryService;
 import io.mainstay.registry.session.ChangeOutcomeCombiner;
@@ -192,15 +193,15 @@ record InstanceUpdateHandler(RegistryService registry, NacosServiceCatalog catal
             RegisteredInstance instance,
             Function<RegisteredInstance, InstanceOverrides> change,
             int retries,
-            Consumer<ChangeOutcome> done) {
+            Consumer<Result<Long>> done) {
         registry.amend(
                 instance,
                 instance.declared(),
                 change.apply(instance),
                 outcome -> {
                     boolean isStale =
-                            outcome instanceof ChangeOutcome.Rejected rejected
-                                    && rejected.reason() == ChangeOutcome.Reason.STALE;
+                            outcome instanceof Result.Rejected<Long> rejected
+                                    && rejected.reason() == RegistryConflict.STALE;
                     registry.instance(instance.key())
                             .filter(_ -> isStale && retries > 0)
                             .ifPresentOrElse(

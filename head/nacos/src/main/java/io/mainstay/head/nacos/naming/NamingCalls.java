@@ -3,12 +3,12 @@ package io.mainstay.head.nacos.naming;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.head.nacos.transport.NacosCall;
 import io.mainstay.head.nacos.transport.NacosHttpCall;
 import io.mainstay.head.nacos.wire.NacosException;
 import io.mainstay.head.nacos.wire.NacosFields;
 import io.mainstay.head.nacos.wire.NacosJson;
-import io.mainstay.registry.api.ChangeOutcome;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ final class NamingCalls {
     }
 
     /// Returns a callback that continues with `next`, or fails the call.
-    static Consumer<ChangeOutcome> afterChange(NacosCall call, Runnable next) {
+    static Consumer<Result<Long>> afterChange(NacosCall call, Runnable next) {
         return outcome ->
                 call.execute(
                         () -> {
@@ -72,7 +72,7 @@ final class NamingCalls {
                         });
     }
 
-    static Consumer<ChangeOutcome> thenOk(NacosHttpCall call) {
+    static Consumer<Result<Long>> thenOk(NacosHttpCall call) {
         return afterChange(call, () -> ok(call));
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.head.nacos.naming;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.nacos.wire.NacosException;
-import io.mainstay.registry.api.ChangeOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +21,7 @@ final class NamingErrors {
     private NamingErrors() {}
 
     /// Returns `null` if the change succeeded, or its instance no longer exists.
-    static @Nullable NacosException of(ChangeOutcome outcome) {
-        return switch (outcome) {
-            case ChangeOutcome.Done _, ChangeOutcome.NotFound _ -> null;
-            case ChangeOutcome.Unknown(String message) ->
-                    new NacosException(NacosException.Kind.UNAVAILABLE, message);
-            case ChangeOutcome.Rejected(var reason, String message) ->
-                    new NacosException(
-                            switch (reason) {
-                                case INVALID -> NacosException.Kind.INVALID;
-                                case LIMIT -> NacosException.Kind.LIMIT;
-                                case STALE -> NacosException.Kind.CONFLICT;
-                                case UNAVAILABLE -> NacosException.Kind.UNAVAILABLE;
-                            },
-                            message);
-        };
+    static @Nullable NacosException of(Result<Long> outcome) {
+        return outcome.isRejectedAs(Result.Kind.NOT_FOUND) ? null : NacosException.of(outcome);
     }
 }

@@ -1,5 +1,9 @@
 package io.mainstay.head.nacos.wire;
 
+import io.mainstay.common.Result;
+
+import org.jspecify.annotations.Nullable;
+
 /// Rejects a request. The transport sends it in the error format of the request's API.
 public final class NacosException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -48,6 +52,25 @@ public final class NacosException extends RuntimeException {
         super(message, null, false, false);
         this.kind = kind;
         this.code = code;
+    }
+
+    /// Converts the failure of a write. Returns `null` if it is applied.
+    public static @Nullable NacosException of(Result<?> result) {
+        return switch (result) {
+            case Result.Applied<?> _ -> null;
+            case Result.Unknown(String message) ->
+                    unavailable("The write may or may not be applied: " + message);
+            case Result.Rejected(var reason, String message) ->
+                    new NacosException(
+                            switch (reason.kind()) {
+                                case INVALID -> Kind.INVALID;
+                                case NOT_FOUND -> Kind.NOT_FOUND;
+                                case CONFLICT -> Kind.CONFLICT;
+                                case LIMIT -> Kind.LIMIT;
+                                case UNAVAILABLE -> Kind.UNAVAILABLE;
+                            },
+                            message);
+        };
     }
 
     public static NacosException invalid(String message) {

@@ -1,0 +1,19 @@
+package io.mainstay.registry.api;
+
+import io.mainstay.common.Result;
+
+/// The reasons why the present instances do not allow a change.
+public enum RegistryConflict implements Result.Reason {
+    /// A newer registration exists.
+    STALE;
+
+    @Override
+    public Result.Kind kind() {
+        return Result.Kind.CONFLICT;
+    }
+
+    @Override
+    public String code() {
+        return name();
+    }
+}
