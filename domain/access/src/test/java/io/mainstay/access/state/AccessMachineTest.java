@@ -513,7 +513,7 @@ class AccessMachineTest {
                                         AccessCommand.CODEC,
                                         1,
                                         ByteBuffer.wrap(new byte[] {2, 127, 127, 1})))
-                .hasMessageContaining("32639 bytes, remaining 1");
+                .hasMessageContaining("length 32639 with 1 bytes left");
     }
 
     @Test
