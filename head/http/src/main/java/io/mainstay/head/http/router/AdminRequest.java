@@ -8,6 +8,7 @@ import io.mainstay.access.api.Decision;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RemoteAddresses;
 import io.mainstay.head.web.RequestBodyReader;
@@ -20,6 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -166,6 +168,26 @@ public record AdminRequest(
         return "*".equals(http.getHeader("If-None-Match"));
     }
 
+    /// Returns the condition of a write: `If-None-Match: *`, or `If-Match` with the value of [#setVersion].
+    public WriteCondition condition() throws BadRequestException {
+        String match = http.getHeader("If-Match");
+        if (match == null) {
+            return isCreateOnly() ? new WriteCondition.IfAbsent() : WriteCondition.ALWAYS;
+        }
+        if (isCreateOnly() || !match.matches("\"[0-9a-f]{16}\"")) {
+            throw new BadRequestException(
+                    "If-Match",
+                    "If-Match has an invalid value: '" + match + "'",
+                    "the resource's ETag, without If-None-Match");
+        }
+        return new WriteCondition.IfVersion(HexFormat.fromHexDigitsToLong(match, 1, 17));
+    }
+
+    /// Sets the response's `ETag` to a resource's [version][WriteCondition#versionOf].
+    public void setVersion(long version) {
+        http.response().putHeader("ETag", '"' + HexFormat.of().toHexDigits(version) + '"');
+    }
+
     public void readBody(int maxBytes, BodyHandler handler) {
         RequestBodyReader.read(
                 http,
@@ -216,7 +238,13 @@ public record AdminRequest(
         switch (result) {
             case Result.Applied(T value) -> onApplied.accept(value);
             case Result.Rejected(var reason, String message) ->
-                    respondError(statusOf(reason.kind()), reason.code(), message, "");
+                    respondError(
+                            reason instanceof WriteCondition.Failure
+                                    ? 412
+                                    : statusOf(reason.kind()),
+                            reason.code(),
+                            message,
+                            "");
             case Result.Unknown(String message) ->
                     respondError(503, "UNKNOWN", message, "a retry of the same request");
         }
