@@ -59,8 +59,8 @@ public interface ClientConnections {
     }
 
     /// @param name in RabbitMQ's format: `127.0.0.1:40000 -> 127.0.0.1:5672`
-    /// @param state `running`, `flow` (publishing is briefly throttled so that consumers catch up),
-    ///     `blocked` (by a memory or disk alarm) or `closing`
+    /// @param state `running`, `flow` (publishing pauses until messages are stored or consumers
+    ///     catch up), `blocked` (by a memory or disk alarm) or `closing`
     @Encoded
     record ConnectionInfo(
             String name,

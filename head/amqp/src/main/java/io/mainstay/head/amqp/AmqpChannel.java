@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.client.BrokerClient;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -131,13 +132,12 @@ final class AmqpChannel {
             connection.client().refresh(() -> resumeWith(id, method, AmqpChannel.this::execute));
             return;
         }
-        if (!error.isHeldByOther() || method == null || retries == AmqpLimits.MAX_RETRIES) {
+        if (!error.isHeldByOther() || method == null || retries == BrokerClient.MAX_LOCK_RETRIES) {
             throw error;
         }
-        retries++;
         pause();
-        long waitMs = retries == 1 ? 0 : AmqpLimits.RETRY_DELAY_MS;
-        connection.runAfterCleanup(waitMs, () -> resumeWith(id, method, AmqpChannel.this::execute));
+        connection.retryAfterCleanup(
+                retries++, () -> resumeWith(id, method, AmqpChannel.this::execute));
     }
 
     private void execute(AmqpMethod method) throws AmqpException {
@@ -336,10 +336,7 @@ final class AmqpChannel {
 
     /// Closes the channel with 403 if it has a consumer that the user may no longer run.
     void recheckConsumers() {
-        // A deleted user's whole connection is closed, with RabbitMQ's message.
-        if (!connection.user().exists()) {
-            return;
-        }
+
         try {
             consumeHandler.checkPermissions();
         } catch (AmqpException denied) {

@@ -11,13 +11,14 @@ import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.head.base.traffic.ClientTraffic;
-import io.mainstay.head.tcp.TcpConnection;
-import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.messaging.client.SingleWriterCounter;
+import io.mainstay.head.messaging.ListedConnection;
+import io.mainstay.head.messaging.MessagingConnection;
+import io.mainstay.head.messaging.StallLimit;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.client.ClientErrors;
+import io.mainstay.messaging.client.ClientException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -27,12 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// An AMQP connection: tracks its phase and dispatches frames to channels. Confined to the event
-/// loop, except for [#runOnEventLoop].
+/// loop, except for the methods that management APIs read.
 ///
 /// ```
 /// HANDSHAKE ── open-ok ──► RUNNING ── client closes ──► ENDING ── all completed ─► CLOSED
@@ -41,10 +41,7 @@ import java.util.concurrent.TimeUnit;
 /// ```
 /// Frames that are read together are processed in one *iteration*. At its end, publishes are
 /// submitted as one batch and confirms are sent as one batch.
-final class AmqpConnection extends ChannelInboundHandlerAdapter
-        implements TcpConnection,
-                AmqpFrameDecoder.Listener,
-                AmqpHeartbeatMonitor.MonitoredConnection {
+final class AmqpConnection extends MessagingConnection implements AmqpFrameDecoder.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
 
@@ -57,46 +54,29 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     private final AmqpSharedState shared;
-    private final boolean tls;
+
     private final AmqpFrameDecoder decoder =
             new AmqpFrameDecoder(this, AmqpLimits.INITIAL_FRAME_MAX);
-    private final SingleWriterCounter bytesIn = new SingleWriterCounter();
-    private final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private Phase phase = Phase.HANDSHAKE;
-    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
+
     private @Nullable Transport transport;
     private @Nullable AmqpHandshake handshake;
-
-    /// Enforces the handshake timeout. Cancelled after the handshake, because it holds a reference
-    /// to the connection.
-    private @Nullable Future<?> handshakeTimer;
-
-    /// Closes the socket if the client does not complete the close handshake in time.
-    private @Nullable Future<?> closeTimer;
-
     private @Nullable AmqpOpenConnection running;
-    private @Nullable AmqpHeartbeatMonitor heartbeats;
+
     private boolean reading;
     private boolean iterationScheduled;
-    private boolean delayedIterationScheduled;
 
     /// The Netty context and the writers, available as soon as the socket exists.
     record Transport(ChannelHandlerContext context, AmqpFrameWriter frames, MethodWriter out) {}
 
-    AmqpConnection(AmqpSharedState shared, boolean tls) {
+    AmqpConnection(AmqpSharedState shared) {
+        super(shared.listener());
         this.shared = shared;
-        this.tls = tls;
     }
 
     @Override
-    public void addHandlers(ChannelPipeline pipeline) {
-        traffic = TcpServer.trafficOf(pipeline.channel());
-        pipeline.addLast(decoder, this);
-    }
-
-    @Override
-    public boolean isAuthenticated() {
-        return running != null;
+    protected void addCodecs(ChannelPipeline pipeline) {
+        pipeline.addLast(decoder);
     }
 
     @Override
@@ -117,8 +97,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public @Nullable MemoryPool heldDeliveryPool() {
-        return running == null ? null : running.memory().heldDeliveryPool();
+    protected boolean hasLargeOutput() {
+        return running != null && running.memory().hasLargeOutput();
+    }
+
+    @Override
+    protected StallLimit stallLimit() {
+        return AmqpLimits.STALL_LIMIT;
     }
 
     @Override
@@ -127,46 +112,17 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void onShutdown() {
-        close(
-                ReplyCode.CONNECTION_FORCED,
-                "CONNECTION_FORCED - broker forced connection closure with reason 'shutdown'",
-                0);
-    }
-
-    @Override
     public void handlerAdded(ChannelHandlerContext context) {
         AmqpFrameWriter frames = new AmqpFrameWriter(context, AmqpLimits.INITIAL_FRAME_MAX);
         transport = new Transport(context, frames, new MethodWriter(frames));
-        handshake = new AmqpHandshake(this, shared, tls);
-        handshakeTimer =
-                context.executor()
-                        .schedule(
-                                this::onHandshakeTimeout,
-                                AmqpLimits.HANDSHAKE_TIMEOUT_MS,
-                                TimeUnit.MILLISECONDS);
-    }
-
-    private void cancelHandshakeTimer() {
-        if (handshakeTimer != null) {
-            handshakeTimer.cancel(false);
-            handshakeTimer = null;
-        }
-    }
-
-    private void onHandshakeTimeout() {
-        if (phase == Phase.HANDSHAKE) {
-            LOG.info("AMQP client {}: handshake timed out after 10 s", peer());
-            closeSocket();
-        }
+        handshake = new AmqpHandshake(this, shared);
     }
 
     // Frame handling.
 
     @Override
-    public void onBytesRead(int bytes) {
+    public void onRead() {
         reading = true;
-        bytesIn.add(bytes);
     }
 
     @Override
@@ -180,7 +136,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             return;
         }
         if (type == FrameType.METHOD) {
-            traffic.onRequest();
+            traffic().onRequest();
         }
         try {
             if (type == FrameType.HEARTBEAT) {
@@ -231,9 +187,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             case HANDSHAKE -> handshake().onMethod(method);
             case RUNNING -> {
                 if (method instanceof AmqpMethod.ConnectionClose(int code, String text)) {
-                    LOG.debug("AMQP connection {} closed by the client: {} {}", peer(), code, text);
+                    LOG.debug(
+                            "AMQP connection {} closed by the client: {} {}",
+                            channel().remoteAddress(),
+                            code,
+                            text);
                     phase = Phase.ENDING;
-                    scheduleIteration();
+                    scheduleFlush();
                 } else {
                     running().onControlMethod(method);
                 }
@@ -246,11 +206,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     public void onFrameError(AmqpException error) {
         fail(0, 0, error);
         // A close-ok can no longer be decoded. Give the client a moment to read the close.
-        transport()
-                .context()
-                .executor()
-                .schedule(
-                        this::closeSocket, AmqpLimits.FRAME_ERROR_LINGER_MS, TimeUnit.MILLISECONDS);
+        schedule(AmqpLimits.FRAME_ERROR_LINGER_MS, this::closeSocket);
     }
 
     /// Handles a client error by closing the channel or the connection, depending on the reply
@@ -262,13 +218,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
         }
-        LOG.info("AMQP client {}, channel {}: {}", peer(), channel, error.replyText());
+        log("channel %s: %s".formatted(channel, error.replyText()));
         if (channel != 0
                 && !error.code().closesConnection()
                 && running != null
                 && running.closeChannel(channel, id, error)) {
-            traffic.onError();
-            scheduleIteration();
+            traffic().onError();
+            scheduleFlush();
             return;
         }
         close(error.code(), error.replyText(), id);
@@ -276,21 +232,39 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     // Closing.
 
-    /// Sends `connection.close` and closes the socket once the client acknowledges it.
+    @Override
+    protected void closeWithError(ClientException error) {
+        String message =
+                error.kind() == ClientErrors.Kind.SHUTDOWN
+                        ? "broker forced connection closure with reason 'shutdown'"
+                        : error.getMessage();
+        AmqpException reply = AmqpErrors.INSTANCE.create(error.kind(), message);
+        beginCloseHandshake(reply.code(), reply.replyText(), 0);
+    }
+
+    /// Closes the connection for an error that only AMQP 0-9-1 has.
     void close(ReplyCode code, String text, int failedMethodId) {
+        if (phase != Phase.CLOSED
+                && phase != Phase.CLOSING
+                && code != ReplyCode.CONNECTION_FORCED) {
+            traffic().onError();
+        }
+        beginCloseHandshake(code, text, failedMethodId);
+    }
+
+    /// Sends `connection.close` and closes the socket once the client acknowledges it.
+    private void beginCloseHandshake(ReplyCode code, String text, int failedMethodId) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
         }
-        if (code != ReplyCode.CONNECTION_FORCED) {
-            traffic.onError();
-        }
         boolean canSendClose = phase != Phase.HANDSHAKE || handshake().canReceiveClose();
-        releaseResources();
+        CompletableFuture<Void> released = release();
         if (!canSendClose) {
             closeSocket();
             return;
         }
         phase = Phase.CLOSING;
+        startCloseTimer(AmqpLimits.CLOSE_TIMEOUT_MS);
         Runnable sendClose =
                 () -> {
                     if (phase == Phase.CLOSING) {
@@ -298,46 +272,31 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                         flush(null);
                     }
                 };
-        if (running == null || code == ReplyCode.CONNECTION_FORCED) {
+        if (code == ReplyCode.CONNECTION_FORCED) {
             sendClose.run();
         } else {
-            running.whenReleased(sendClose);
+            var _ = released.thenRun(sendClose);
         }
-        pauseReading(false);
-        scheduleSocketClose();
-    }
-
-    /// Closes the socket after a timeout, because the client may never read the remaining output.
-    private void scheduleSocketClose() {
-        closeTimer =
-                transport()
-                        .context()
-                        .executor()
-                        .schedule(
-                                this::closeSocket,
-                                AmqpLimits.CLOSE_TIMEOUT_MS,
-                                TimeUnit.MILLISECONDS);
     }
 
     /// Completes a client-initiated close after all of its requests have completed.
     private void completeClientClose() {
-        AmqpOpenConnection current = running();
-        releaseResources();
+        CompletableFuture<Void> released = release();
         phase = Phase.CLOSING;
-        current.whenReleased(
-                () -> {
-                    if (phase == Phase.CLOSING) {
-                        transport().out().emptyMethod(0, MethodId.CONNECTION_CLOSE_OK);
-                        flush(this::closeSocket);
-                        scheduleSocketClose();
-                    }
-                });
+        var _ = released.thenRun(this::sendCloseOk);
     }
 
-    private void releaseResources() {
-        if (running != null) {
-            running.release();
+    private void sendCloseOk() {
+        if (phase == Phase.CLOSING) {
+            startCloseTimer(AmqpLimits.CLOSE_TIMEOUT_MS);
+            transport().out().emptyMethod(0, MethodId.CONNECTION_CLOSE_OK);
+            flush(this::closeSocket);
         }
+    }
+
+    @Override
+    protected void closeClient(Runnable done) {
+        running().close(done);
     }
 
     /// Closes the socket now.
@@ -352,14 +311,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         phase = Phase.CLOSED;
-        cancelHandshakeTimer();
-        if (closeTimer != null) {
-            closeTimer.cancel(false);
-        }
-        releaseResources();
-        if (heartbeats != null) {
-            heartbeats.stop();
-        }
+        var _ = release();
         transport().frames().release();
         context.fireChannelInactive();
     }
@@ -367,13 +319,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("I/O error on AMQP connection {}", peer(), cause);
+            LOG.debug("I/O error on AMQP connection {}", channel().remoteAddress(), cause);
             closeSocket();
         } else if (cause instanceof DecoderException && phase == Phase.HANDSHAKE) {
-            LOG.info("AMQP client {}: {}", peer(), describeHandshakeFailure(cause));
+            log(describeHandshakeFailure(cause));
             closeSocket();
         } else {
-            LOG.error("AMQP connection {} failed", peer(), cause);
+            LOG.error("AMQP connection {} failed", channel().remoteAddress(), cause);
             close(ReplyCode.INTERNAL_ERROR, "INTERNAL_ERROR - see the node's log", 0);
         }
     }
@@ -393,29 +345,12 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         context.fireChannelReadComplete();
     }
 
-    /// Makes sure that an iteration finishes: at the end of the current read, or otherwise in a new
-    /// event loop task.
-    void scheduleIteration() {
+    /// The iteration finishes at the end of the current read, or otherwise in a new event loop task.
+    @Override
+    public void scheduleFlush() {
         if (!reading && !iterationScheduled) {
             iterationScheduled = true;
-            transport().context().executor().execute(this::finishIteration);
-        }
-    }
-
-    /// Calls [#scheduleIteration] after a delay.
-    void scheduleIterationIn(long ms) {
-        if (!delayedIterationScheduled) {
-            delayedIterationScheduled = true;
-            transport()
-                    .context()
-                    .executor()
-                    .schedule(
-                            () -> {
-                                delayedIterationScheduled = false;
-                                scheduleIteration();
-                            },
-                            ms,
-                            TimeUnit.MILLISECONDS);
+            execute(this::finishIteration);
         }
     }
 
@@ -429,21 +364,14 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
         flush(null);
         if (running != null && phase == Phase.RUNNING) {
-            pauseReading(running.shouldPauseReads());
+            running.applyBackpressure();
         }
     }
 
     /// @param written runs when all output is written; may be `null`
     void flush(@Nullable Runnable written) {
         transport().frames().flush(written);
-        bytesOut.set(transport().frames().bytesOut());
-    }
-
-    void pauseReading(boolean pause) {
-        var config = transport().context().channel().config();
-        if (config.isAutoRead() == pause) {
-            config.setAutoRead(!pause);
-        }
+        watchLargeMessages();
     }
 
     // Callbacks from the handshake.
@@ -453,96 +381,77 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     /// Switches to the running phase after a successful handshake.
-    void onOpened(AmqpOpenConnection connection) {
+    void onOpened(AmqpOpenConnection connection, ListedConnection entry) {
         running = connection;
         phase = Phase.RUNNING;
-        cancelHandshakeTimer();
         handshake = null;
+        register(entry);
     }
 
     void onTuned(long frameMax, int heartbeatSeconds) {
         decoder.frameMax(frameMax);
         transport().frames().frameMax(frameMax);
-        heartbeats =
-                new AmqpHeartbeatMonitor(
-                        this, transport().context().channel().eventLoop(), heartbeatSeconds);
+        long intervalMs = heartbeatSeconds * 1000L;
+        // Two intervals may pass without input. The half tolerates a late heartbeat.
+        startHeartbeats(intervalMs, intervalMs * 5 / 2);
     }
 
-    // Heartbeats.
+    // Heartbeats and alarms.
 
     @Override
-    public long bytesIn() {
-        return bytesIn.get();
-    }
-
-    @Override
-    public long bytesOut() {
-        return bytesOut.get();
+    protected void sendHeartbeat() {
+        transport().frames().writeHeartbeat();
+        flush(null);
     }
 
     @Override
-    public boolean isReadPaused() {
-        return !transport().context().channel().config().isAutoRead();
-    }
-
-    @Override
-    public void sendHeartbeat() {
-        // Pending output already serves as a heartbeat.
-        if (transport().context().channel().isWritable()) {
-            transport().frames().writeHeartbeat();
-            flush(null);
+    protected void onBlocked(String reason) {
+        if (running().peer().supports("connection.blocked")) {
+            transport().out().connectionBlocked(reason);
         }
     }
 
-    /// Records whether the client is blocked by a resource alarm.
-    void setBlocked(boolean blocked) {
-        Check.present(heartbeats, "connection is not tuned yet").setBlocked(blocked);
+    @Override
+    protected void onUnblocked() {
+        if (running().peer().supports("connection.blocked")) {
+            transport().out().emptyMethod(0, MethodId.CONNECTION_UNBLOCKED);
+        }
+        running().onUnblocked();
+    }
+
+    // The connection list.
+
+    @Override
+    protected long heldBytes() {
+        return running().client().heldBytes() + running().memory().heldBytes();
     }
 
     @Override
-    public void onHeartbeatTimeout() {
-        LOG.info("Closing AMQP connection {}: missed heartbeats from the client", peer());
-        closeSocket();
+    protected List<ChannelInfo> channelInfos(String connectionName, String state) {
+        return running().listedChannels().stream()
+                .map(channel -> channel.info(connectionName))
+                .toList();
     }
 
-    /// Runs the action on the event loop after `waitMs`, once the connections closed by then have
-    /// released their resources.
-    void runAfterCleanup(long waitMs, Runnable action) {
-        transport()
-                .context()
-                .executor()
-                .schedule(
-                        () ->
-                                shared.listener()
-                                        .cleanupTracker()
-                                        .awaitCleanup(
-                                                transport().context().executor(),
-                                                () -> runOnEventLoop(action)),
-                        waitMs,
-                        TimeUnit.MILLISECONDS);
-    }
-
-    /// Runs the action on the connection's event loop, or drops it if the listener is closed.
-    /// Thread-safe.
-    void runOnEventLoop(Runnable action) {
-        try {
-            transport().context().executor().execute(action);
-        } catch (RejectedExecutionException e) {
-            LOG.debug(
-                    "Dropped a task for AMQP connection {}: its event loop has shut down", peer());
+    @Override
+    protected void closeChannel(int number, String reason) {
+        if (running().listedChannels().stream().anyMatch(open -> open.number() == number)) {
+            fail(
+                    number,
+                    0,
+                    new AmqpException(
+                            ReplyCode.PRECONDITION_FAILED,
+                            "channel %s closed by an operator: %s".formatted(number, reason)));
         }
     }
 
-    ClientTraffic traffic() {
-        return traffic;
+    @Override
+    protected void recheckPermissions() {
+        running().listedChannels().forEach(AmqpChannel::recheckConsumers);
     }
 
     Transport transport() {
         return Check.present(transport, "connection has no socket");
-    }
-
-    String peer() {
-        return String.valueOf(transport().context().channel().remoteAddress());
     }
 
     private AmqpHandshake handshake() {
@@ -551,22 +460,5 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     private AmqpOpenConnection running() {
         return Check.present(running, "the connection is not open");
-    }
-
-    /// Called when the node's resource alarm is raised or cleared.
-    void onAlarmChanged() {
-        if (running != null && phase == Phase.RUNNING) {
-            running.onAlarmChanged();
-        }
-    }
-
-    void closeIfNetworkRuleRemoved() {
-        if (running != null && phase == Phase.RUNNING && running.user().isRevokedNetworkClient()) {
-            close(
-                    ReplyCode.CONNECTION_FORCED,
-                    "CONNECTION_FORCED - access without credentials was closed for this network",
-                    0);
-            scheduleIteration();
-        }
     }
 }

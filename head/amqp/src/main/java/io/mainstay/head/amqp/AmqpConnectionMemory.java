@@ -1,7 +1,6 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.memory.MemoryAccount;
-import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.MessagingProtocol;
@@ -10,8 +9,6 @@ import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.messaging.client.LargeBufferAccount;
 import io.mainstay.messaging.client.LargeDeliveryWindow;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -89,8 +86,8 @@ final class AmqpConnectionMemory {
         }
     }
 
-    @Nullable MemoryPool heldDeliveryPool() {
-        return unwrittenBytes > 0 ? deliveries.pool() : null;
+    boolean hasLargeOutput() {
+        return unwrittenBytes > 0;
     }
 
     /// @throws AmqpException 406 if the transactions of all connections have reached their limit

@@ -7,16 +7,15 @@ import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.CertificateName;
-import io.mainstay.head.messaging.MessagingLogin;
-import io.mainstay.head.messaging.MessagingUser;
+import io.mainstay.head.messaging.ListedConnection;
 import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.messaging.client.BrokerClient;
+import io.mainstay.messaging.client.ClientDetails;
 import io.mainstay.messaging.message.FieldTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -32,8 +31,6 @@ import javax.security.auth.x500.X500Principal;
 /// server:                start     (check) tune                 open-ok
 /// ```
 final class AmqpHandshake {
-
-    private static final Logger LOG = LoggerFactory.getLogger(AmqpHandshake.class);
 
     private static final byte[] PROTOCOL_HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
     private static final byte[] OLD_1_1_0_9 = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
@@ -53,7 +50,7 @@ final class AmqpHandshake {
 
     private final AmqpConnection connection;
     private final AmqpSharedState shared;
-    private final boolean tls;
+
     private Step step = Step.HEADER;
     private @Nullable AmqpLogin login;
     private String mechanism = "";
@@ -64,10 +61,9 @@ final class AmqpHandshake {
     /// The negotiated connection parameters.
     record Tuning(int channelMax, long frameMax, int heartbeatSeconds) {}
 
-    AmqpHandshake(AmqpConnection connection, AmqpSharedState shared, boolean tls) {
+    AmqpHandshake(AmqpConnection connection, AmqpSharedState shared) {
         this.connection = connection;
         this.shared = shared;
-        this.tls = tls;
     }
 
     /// Whether the handshake has advanced far enough for the client to handle a `connection.close`.
@@ -93,9 +89,7 @@ final class AmqpHandshake {
                             "en_US");
             return true;
         }
-        if (LOG.isInfoEnabled()) {
-            LOG.info("AMQP client {}: {}", connection.peer(), describeWrongProtocol(header));
-        }
+        connection.log(describeWrongProtocol(header));
         connection.transport().frames().writeRaw(PROTOCOL_HEADER);
         connection.flush(connection::closeSocket);
         return false;
@@ -120,10 +114,8 @@ final class AmqpHandshake {
     }
 
     private AmqpLogin createLogin() {
-        Channel channel = connection.transport().context().channel();
         return new AmqpLogin(
-                shared.listener().newLogin(channel.remoteAddress(), null),
-                certificateName(shared.config(), channel));
+                connection.newLogin(), certificateName(shared.config(), connection.channel()));
     }
 
     /// Returns the user name in the client certificate that TLS verified, or `null` if there is
@@ -164,32 +156,26 @@ final class AmqpHandshake {
         current.authenticate(
                 mechanism,
                 startOk.response(),
-                outcome -> connection.runOnEventLoop(() -> onLoginResult(outcome)));
+                connection.loginCallback(this::acceptLogin, this::rejectLogin));
     }
 
-    private void onLoginResult(MessagingLogin.Outcome outcome) {
-        if (step != Step.CHECKING) {
+    private void acceptLogin(Principal granted) {
+        if (!connection.isInHandshake()) {
             return;
         }
-        switch (outcome) {
-            case MessagingLogin.Outcome.Granted(Principal granted) -> {
-                user = granted;
-                step = Step.TUNE_OK;
-                connection
-                        .transport()
-                        .out()
-                        .connectionTune(
-                                shared.config().channelMax(),
-                                AmqpLimits.FRAME_MAX,
-                                AmqpLimits.HEARTBEAT_SECONDS);
-            }
-            case MessagingLogin.Outcome.Rejected(String reason) -> rejectLogin(reason);
-        }
-        connection.scheduleIteration();
+        user = granted;
+        step = Step.TUNE_OK;
+        connection
+                .transport()
+                .out()
+                .connectionTune(
+                        shared.config().channelMax(),
+                        AmqpLimits.FRAME_MAX,
+                        AmqpLimits.HEARTBEAT_SECONDS);
+        connection.scheduleFlush();
     }
 
-    private void rejectLogin(String reason) {
-        LOG.info("AMQP client {}: login rejected: {}", connection.peer(), reason);
+    private void rejectLogin() {
         if (!hasCapability(clientProperties, "authentication_failure_close")) {
             connection.closeSocket();
             return;
@@ -236,13 +222,11 @@ final class AmqpHandshake {
         try {
             tryOpen(vhost);
         } catch (AmqpException error) {
-            if (!error.isHeldByOther() || retries == AmqpLimits.MAX_RETRIES) {
+            if (!error.isHeldByOther() || retries == BrokerClient.MAX_LOCK_RETRIES) {
                 throw error;
             }
-            retries++;
             step = Step.WAITING;
-            connection.runAfterCleanup(
-                    retries == 1 ? 0 : AmqpLimits.RETRY_DELAY_MS, () -> retryOpen(vhost));
+            connection.retryAfterCleanup(retries++, () -> retryOpen(vhost));
         }
     }
 
@@ -256,36 +240,23 @@ final class AmqpHandshake {
         } catch (AmqpException error) {
             connection.fail(0, MethodId.CONNECTION_OPEN, error);
         }
-        connection.scheduleIteration();
+        connection.scheduleFlush();
     }
 
     private void tryOpen(String vhost) throws AmqpException {
-        MessagingUser current = new MessagingUser(shared.listener().authenticator(), user, vhost);
-        Peer peer =
-                new Peer(
-                        user.name(),
-                        vhost,
+        ListedConnection entry =
+                new ListedConnection(
+                        connection,
+                        user,
                         mechanism,
-                        tls,
-                        clientProperties,
-                        tuning,
-                        shared.listener().clock().wallMs());
-        connection.onOpened(new AmqpOpenConnection(connection, shared, peer, current, login()));
-        // The connection is now registered, so deleting the user or the virtual host closes it. A
-        // deletion just before the registration would go unnoticed, so check again.
-        if (!current.exists()) {
-            connection.close(
-                    ReplyCode.CONNECTION_FORCED,
-                    "CONNECTION_FORCED - user '%s' is deleted".formatted(user.name()),
-                    0);
-        } else if (shared.messaging().topology().view().vhost(vhost) == null) {
-            connection.close(
-                    ReplyCode.CONNECTION_FORCED,
-                    "CONNECTION_FORCED - vhost '%s' is deleted".formatted(vhost),
-                    0);
-        } else {
-            connection.transport().out().connectionOpenOk();
-        }
+                        vhost,
+                        new ClientDetails(
+                                "AMQP 0-9-1", "", tuning.heartbeatSeconds(), clientProperties),
+                        new ListedConnection.FrameLimits(tuning.channelMax(), tuning.frameMax()));
+        Peer peer = new Peer(user.name(), vhost, clientProperties, tuning);
+        connection.onOpened(
+                new AmqpOpenConnection(connection, shared, peer, entry, login()), entry);
+        connection.transport().out().connectionOpenOk();
     }
 
     private AmqpLogin login() {
@@ -298,14 +269,7 @@ final class AmqpHandshake {
     }
 
     /// The client's identity and the negotiated parameters.
-    record Peer(
-            String user,
-            String vhost,
-            String mechanism,
-            boolean tls,
-            FieldTable clientProperties,
-            Tuning tuning,
-            long connectedAtMs) {
+    record Peer(String user, String vhost, FieldTable clientProperties, Tuning tuning) {
 
         boolean supports(String capability) {
             return hasCapability(clientProperties, capability);

@@ -87,14 +87,14 @@ public final class AmqpHead implements Head {
             if (config.port() != AmqpHeadConfig.NO_PORT) {
                 TcpPort plain = new TcpPort("amqp", "amqp", config.host(), config.port(), null);
                 head.endpoints.add(
-                        server.listen(plain, () -> new AmqpVersionSelector(shared, false, amqp10)));
+                        server.listen(plain, () -> new AmqpVersionSelector(shared, amqp10)));
             }
             AmqpHeadConfig.Tls tls = config.tls();
             if (tls != null) {
                 head.endpoints.add(
                         server.listen(
                                 createTlsPort(config.host(), tls),
-                                () -> new AmqpVersionSelector(shared, true, amqp10)));
+                                () -> new AmqpVersionSelector(shared, amqp10)));
             }
             started = true;
         } finally {
@@ -102,13 +102,6 @@ public final class AmqpHead implements Head {
                 head.close();
             }
         }
-        listener.services()
-                .alarm()
-                .addListener(
-                        () ->
-                                server.forEachConnection(
-                                        socket ->
-                                                socket.ifAmqp091(AmqpConnection::onAlarmChanged)));
         return head;
     }
 
@@ -133,12 +126,6 @@ public final class AmqpHead implements Head {
     /// The first bound port: the plaintext port, if there is one.
     public int port() {
         return endpoints.getFirst().port();
-    }
-
-    /// Closes the connections that no network rule admits any longer. Any thread.
-    void closeRevokedNetworkClients() {
-        server.forEachConnection(
-                socket -> socket.ifAmqp091(AmqpConnection::closeIfNetworkRuleRemoved));
     }
 
     /// The number of open sockets.

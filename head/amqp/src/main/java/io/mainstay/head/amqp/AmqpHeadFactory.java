@@ -20,6 +20,7 @@ import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.messaging.ConnectionCleanupTracker;
+import io.mainstay.head.messaging.DeletedUserDisconnector;
 import io.mainstay.head.messaging.MessagingListener;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
@@ -171,25 +172,20 @@ public final class AmqpHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         SettingValues values = context.settings();
-        AmqpHead head =
-                AmqpHead.start(
-                        new AmqpHeadConfig(
-                                context.host(),
-                                PLAIN.isEnabled(values)
-                                        ? PLAIN.port(values)
-                                        : AmqpHeadConfig.NO_PORT,
-                                tlsConfig(context),
-                                values.intValue("amqp.message-max-bytes"),
-                                values.intValue("amqp.max-connections"),
-                                values.intValue("amqp.channel-max"),
-                                values.number("amqp.transaction-max-bytes"),
-                                Set.copyOf(values.list("amqp.loopback-users")),
-                                context.node().id()),
-                        MessagingListener.of(context, ClientProtocol.AMQP),
-                        context.traffic("amqp"),
-                        amqp10);
-        context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
-        return head;
+        return AmqpHead.start(
+                new AmqpHeadConfig(
+                        context.host(),
+                        PLAIN.isEnabled(values) ? PLAIN.port(values) : AmqpHeadConfig.NO_PORT,
+                        tlsConfig(context),
+                        values.intValue("amqp.message-max-bytes"),
+                        values.intValue("amqp.max-connections"),
+                        values.intValue("amqp.channel-max"),
+                        values.number("amqp.transaction-max-bytes"),
+                        Set.copyOf(values.list("amqp.loopback-users")),
+                        context.node().id()),
+                MessagingListener.of(context, ClientProtocol.AMQP),
+                context.traffic("amqp"),
+                amqp10);
     }
 
     private static AmqpHeadConfig.@Nullable Tls tlsConfig(HeadContext context) {

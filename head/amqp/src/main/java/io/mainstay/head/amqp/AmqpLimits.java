@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.head.messaging.StallLimit;
 import io.mainstay.messaging.client.ConnectionWindow;
 
 /// Limits on input from untrusted clients and on the resources of one connection.
@@ -16,8 +17,8 @@ final class AmqpLimits {
 
     static final int HEARTBEAT_SECONDS = 60;
 
-    /// Time allowed from the first byte until the connection is open.
-    static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+    /// Time allowed from the accept until the connection is open, also for AMQP 1.0.
+    static final long HANDSHAKE_TIMEOUT_SECONDS = 10;
 
     /// Time to wait for close-ok before the socket is closed.
     static final long CLOSE_TIMEOUT_MS = 10_000;
@@ -34,15 +35,8 @@ final class AmqpLimits {
     /// are paused.
     static final int INBOX_BYTES = 8 << 20;
 
-    /// Retries before a request for a resource held by another client is rejected, and the delay
-    /// before the second retry. A proxy may deliver the next connection before it reports that the
-    /// previous one closed.
-    static final int MAX_RETRIES = 2;
-
-    static final long RETRY_DELAY_MS = 100;
-
-    /// Interval for rechecking a connection that is throttled to let a queue's consumers catch up.
-    static final long THROTTLE_CHECK_MS = 2;
+    /// Applies to a consumer of large messages.
+    static final StallLimit STALL_LIMIT = new StallLimit(64 << 10, 10);
 
     /// Delay before `connection.blocked` is sent to a connection that reached its pending limit on
     /// leaderless queues. A normal leader change finishes within this time.

@@ -9,17 +9,15 @@ import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.traffic.ClientIdentity;
 import io.mainstay.head.base.traffic.ClientTraffic;
+import io.mainstay.head.messaging.ListedConnection;
 import io.mainstay.head.messaging.MessagingLogin;
-import io.mainstay.head.messaging.MessagingUser;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientPermissions;
 import io.mainstay.messaging.client.ConnectionWindow;
 import io.mainstay.messaging.client.MessagingClient;
 import io.mainstay.messaging.client.TopologyAuthorizer;
-import io.mainstay.platform.Secrets;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /// The state of a connection after `connection.open-ok`: its channels, queue session and exclusive
 /// queues. Confined to the event loop.
@@ -38,79 +35,60 @@ final class AmqpOpenConnection {
     private final AmqpConnection connection;
     private final AmqpSharedState shared;
     private final Peer peer;
-    private final MessagingUser user;
+
     private final AmqpLogin login;
     private final String id;
     private final QueueSession session;
     private final ConnectionWindow window;
     private final AmqpConnectionMemory memory;
     private final PartialMessageBudget partialMessageBudget;
-    private final ConnectionView view;
+
     private final TopologyAuthorizer<AmqpException> authorizer;
     private final MessagingClient<AmqpException> client;
-    private final PublisherBlocker blocker;
+
     private final IntObjectMap<AmqpChannel> channels = new IntObjectHashMap<>();
     private final Set<AmqpChannel> dirtyChannels = new LinkedHashSet<>();
+
+    /// A copy of [#channels] for other threads.
+    private volatile List<AmqpChannel> listedChannels = List.of();
+
     private int inboxMethods;
     private long inboxBytes;
-
-    /// The part of [#inboxBytes] that waits for this node and not for the client.
-    private long waitingBytes;
-
     private long unwritten;
-    private boolean released;
-
-    /// Completes on the event loop when the connection has released all its resources.
-    private final CompletableFuture<Void> cleanupDone = new CompletableFuture<>();
-
-    private boolean throttled;
     private boolean hasDelayedGet;
-
-    /// See [PublisherBlocker#setLeaderless].
-    private boolean leaderless;
 
     AmqpOpenConnection(
             AmqpConnection connection,
             AmqpSharedState shared,
             Peer peer,
-            MessagingUser user,
+            ListedConnection entry,
             AmqpLogin login)
             throws AmqpException {
         this.connection = connection;
         this.shared = shared;
         this.peer = peer;
-        this.user = user;
+
         this.login = login;
-        this.id = shared.config().nodeName() + "." + Secrets.text(12);
-        this.view = new ConnectionView(id, connection, peer);
+        this.id = entry.id();
         this.client =
                 new MessagingClient<>(
                         shared.services(),
-                        new MessagingClient.Identity(id, view.info().name(), user, peer.vhost()),
+                        new MessagingClient.Identity(id, entry.name(), entry.user(), peer.vhost()),
                         AmqpErrors.INSTANCE,
-                        connection.transport().context().executor(),
-                        () -> connection.runOnEventLoop(this::onWindowOpened));
+                        connection.channel().eventLoop(),
+                        () -> connection.execute(this::onWindowOpened));
         this.session = client.session();
         this.window = client.window();
         this.memory =
                 new AmqpConnectionMemory(
                         shared.services().quotas(),
                         window,
-                        () -> connection.runOnEventLoop(this::onWindowOpened));
-        connection.transport().context().channel().closeFuture().addListener(_ -> memory.close());
+                        () -> connection.execute(this::onWindowOpened));
+        connection.channel().closeFuture().addListener(_ -> memory.close());
         this.partialMessageBudget =
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
         this.authorizer = new TopologyAuthorizer<>(client);
-        this.blocker =
-                new PublisherBlocker(
-                        shared.services().alarm(), out(), peer.supports("connection.blocked"));
-        shared.messaging().clients().onOpened(view);
-        traffic().countMemory(() -> client.heldBytes() + memory.heldBytes());
-        traffic()
-                .identify(
-                        new ClientIdentity(
-                                peer.user(), "", peer.vhost(), view.info().clientName(), id));
     }
 
     // Frame handling.
@@ -142,14 +120,14 @@ final class AmqpOpenConnection {
         }
         client.acquireChannel();
         channels.put(number, new AmqpChannel(number, this));
-        view.channels(List.copyOf(channels.values()));
+        listedChannels = List.copyOf(channels.values());
         out().channelOpenOk(number);
     }
 
     /// Frees the channel number for reuse.
     void removeChannel(AmqpChannel channel) {
         channels.remove(channel.number());
-        view.channels(List.copyOf(channels.values()));
+        listedChannels = List.copyOf(channels.values());
     }
 
     void onControlMethod(AmqpMethod method) throws AmqpException {
@@ -163,11 +141,11 @@ final class AmqpOpenConnection {
                 .authenticate(
                         new AuthCredentials.Basic(
                                 peer.user(), new String(secret, StandardCharsets.UTF_8)),
-                        outcome -> connection.runOnEventLoop(() -> onSecretChecked(outcome)));
+                        outcome -> connection.execute(() -> onSecretChecked(outcome)));
     }
 
     private void onSecretChecked(MessagingLogin.Outcome outcome) {
-        if (released) {
+        if (isReleased()) {
             return;
         }
         switch (outcome) {
@@ -181,7 +159,7 @@ final class AmqpOpenConnection {
                                     ReplyCode.NOT_ALLOWED,
                                     "New secret was refused by one of the backends"));
         }
-        connection.scheduleIteration();
+        connection.scheduleFlush();
     }
 
     // Errors and closing.
@@ -210,37 +188,31 @@ final class AmqpOpenConnection {
         }
     }
 
-    /// Cancels consumers, requeues unacked messages and deletes exclusive queues. Idempotent.
-    void release() {
-        if (released) {
-            return;
-        }
-        released = true;
-        countWaiting(0);
+    /// Cancels consumers, requeues unacked messages, and deletes exclusive queues and unused
+    /// auto-delete queues.
+    ///
+    /// @param done runs afterwards, on the event loop
+    void close(Runnable done) {
         for (AmqpChannel channel : channels.values()) {
             channel.shutDown();
         }
-        shared.listener().cleanupTracker().register(cleanupDone);
-        client.close(() -> cleanupDone.complete(null));
-        shared.messaging().clients().onClosed(view);
+        client.close(done);
+    }
+
+    /// Returns the open channels. Thread-safe.
+    List<AmqpChannel> listedChannels() {
+        return listedChannels;
     }
 
     boolean isReleased() {
-        return released;
-    }
-
-    /// Runs `done` once unacked messages are requeued and the connection's exclusive queues and
-    /// unused auto-delete queues are deleted. A client that reconnects therefore finds nothing left
-    /// over from this connection.
-    void whenReleased(Runnable done) {
-        cleanupDone.thenRun(done);
+        return connection.isReleased();
     }
 
     // Iterations.
 
     void markDirty(AmqpChannel channel) {
         dirtyChannels.add(channel);
-        connection.scheduleIteration();
+        connection.scheduleFlush();
     }
 
     void finishIteration() {
@@ -259,7 +231,8 @@ final class AmqpOpenConnection {
             }
         }
         session.flush();
-        countWaiting(shared.services().alarm().isBlocked() ? inboxBytes : 0);
+        // Without an alarm, the commands that still wait may be waiting for the client.
+        connection.setWaitingInputBytes(connection.isAlarmRaised() ? inboxBytes : 0);
     }
 
     /// Whether all methods are executed and all publishes have completed.
@@ -272,52 +245,29 @@ final class AmqpOpenConnection {
         return true;
     }
 
-    /// Whether backpressure requires pausing reads.
-    boolean shouldPauseReads() {
-        return inboxMethods > AmqpLimits.INBOX_METHODS
-                || inboxBytes > AmqpLimits.INBOX_BYTES
-                || checkPendingLimit()
-                || blocker.isBlocked()
-                || checkThrottled();
+    void applyBackpressure() {
+        boolean backlogged =
+                inboxMethods > AmqpLimits.INBOX_METHODS || inboxBytes > AmqpLimits.INBOX_BYTES;
+        boolean overPendingLimit = checkPendingLimit();
+        boolean paused = backlogged || overPendingLimit || connection.blocker().isBlocked();
+        connection.applyBackpressure(
+                backlogged, overPendingLimit, !paused && session.isThrottled());
     }
 
     private boolean checkPendingLimit() {
         boolean overLimit = shared.services().quotas().exceedsPendingLimit(session.pendingBytes());
         long leaderlessMs = overLimit ? session.leaderlessMs() : 0;
         if (leaderlessMs > 0) {
-            connection.scheduleIterationIn(AmqpLimits.LEADER_CHECK_MS);
+            connection.scheduleFlushIn(AmqpLimits.LEADER_CHECK_MS);
         }
-        boolean now = leaderlessMs >= AmqpLimits.LEADERLESS_MS;
-        if (now != leaderless) {
-            leaderless = now;
-            blocker.setLeaderless(now);
-            onAlarmChanged();
-        }
+        connection.blocker().setLeaderless(leaderlessMs >= AmqpLimits.LEADERLESS_MS);
         return overLimit;
-    }
-
-    private boolean checkThrottled() {
-        boolean now = session.isThrottled();
-        if (now) {
-            connection.scheduleIterationIn(AmqpLimits.THROTTLE_CHECK_MS);
-        }
-        if (now != throttled) {
-            throttled = now;
-            view.setFlow(now);
-        }
-        return now;
     }
 
     void onCommandQueued(AmqpCommand command) {
         inboxMethods++;
         inboxBytes += command.bytes();
-        countWaiting(waitingBytes + command.bytes());
-    }
-
-    private void countWaiting(long bytes) {
-        long counted = released ? 0 : bytes;
-        shared.services().quotas().waitingInput().resize(waitingBytes, counted);
-        waitingBytes = counted;
+        connection.setWaitingInputBytes(connection.waitingInputBytes() + command.bytes());
     }
 
     void onCommandDequeued(AmqpCommand command) {
@@ -352,15 +302,9 @@ final class AmqpOpenConnection {
         }
     }
 
-    /// Called when the resource alarm is raised or cleared.
-    void onAlarmChanged() {
-        blocker.update();
-        view.setBlocked(blocker.isBlocked());
-        connection.setBlocked(blocker.isBlocked());
-        if (!blocker.isBlocked()) {
-            dirtyChannels.addAll(channels.values());
-        }
-        connection.scheduleIteration();
+    /// Lets the channels retry their blocked publishes in the next iteration.
+    void onUnblocked() {
+        dirtyChannels.addAll(channels.values());
     }
 
     /// Records that this connection is about to publish.
@@ -368,25 +312,18 @@ final class AmqpOpenConnection {
     /// @return whether the publish, and every later command on its channel, must wait until the
     ///     alarm clears
     boolean mustBlockPublish() {
-        boolean before = blocker.isBlocked();
-        boolean now = blocker.onPublish();
-        if (now != before) {
-            view.setBlocked(now);
-            connection.setBlocked(now);
-            connection.scheduleIteration();
-        }
-        return now;
+        return connection.blocker().onPublish();
     }
 
     /// Whether a `basic.get` must wait until the client has read earlier output. If so, schedules
     /// another attempt.
     boolean mustDelayGet() {
-        long unread = connection.transport().context().channel().bytesBeforeWritable();
+        long unread = connection.channel().bytesBeforeWritable();
         if (unread <= AmqpLimits.GET_UNREAD_BYTES) {
             return false;
         }
         hasDelayedGet = true;
-        connection.scheduleIterationIn(AmqpLimits.GET_CHECK_MS);
+        connection.scheduleFlushIn(AmqpLimits.GET_CHECK_MS);
         return true;
     }
 
@@ -410,10 +347,6 @@ final class AmqpOpenConnection {
 
     Peer peer() {
         return peer;
-    }
-
-    MessagingUser user() {
-        return user;
     }
 
     ClientPermissions<AmqpException> permissions() {
@@ -448,14 +381,13 @@ final class AmqpOpenConnection {
         return client;
     }
 
-    /// Runs the action after `waitMs`, once the connections closed by then have released their
-    /// resources.
-    void runAfterCleanup(long waitMs, Runnable action) {
-        connection.runAfterCleanup(waitMs, action);
+    /// See [AmqpConnection#retryAfterCleanup].
+    void retryAfterCleanup(int attempt, Runnable action) {
+        connection.retryAfterCleanup(attempt, action);
     }
 
     void runOnEventLoop(Runnable action) {
-        connection.runOnEventLoop(action);
+        connection.execute(action);
     }
 
     /// Returns the current view of the virtual host.

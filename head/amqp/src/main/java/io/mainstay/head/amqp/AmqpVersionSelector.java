@@ -11,9 +11,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// Hands a new socket to AMQP 0-9-1 or AMQP 1.0 by its protocol header, and then leaves the pipeline. AMQP 0-9-1 also reports any other header, and TLS errors. Confined to the event loop.
 final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConnection {
@@ -25,27 +22,21 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     private static final int VERSION_1_0_0 = 0x010000;
 
     private final AmqpSharedState shared;
-    private final boolean tls;
+
     private final @Nullable Amqp10Factory amqp10;
     private @Nullable Channel channel;
-    private @Nullable Future<?> timeout;
+
     private @Nullable TcpConnection selected;
 
-    AmqpVersionSelector(AmqpSharedState shared, boolean tls, @Nullable Amqp10Factory amqp10) {
+    AmqpVersionSelector(AmqpSharedState shared, @Nullable Amqp10Factory amqp10) {
         this.shared = shared;
-        this.tls = tls;
+
         this.amqp10 = amqp10;
     }
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
         channel = pipeline.channel();
-        timeout =
-                channel.eventLoop()
-                        .schedule(
-                                this::closeSocket,
-                                AmqpLimits.HANDSHAKE_TIMEOUT_MS,
-                                TimeUnit.MILLISECONDS);
         pipeline.addLast(this);
     }
 
@@ -65,13 +56,13 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
                                 shared.listener(),
                                 shared.config().channelMax(),
                                 AmqpHandshake.certificateName(shared.config(), context.channel()))
-                        : new AmqpConnection(shared, tls));
+                        : new AmqpConnection(shared));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (selected == null) {
-            select(context, new AmqpConnection(shared, tls));
+            select(context, new AmqpConnection(shared));
         }
         context.fireExceptionCaught(cause);
     }
@@ -83,32 +74,17 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     }
 
     @Override
-    protected void handlerRemoved0(ChannelHandlerContext context) {
-        if (timeout != null) {
-            timeout.cancel(false);
-            timeout = null;
-        }
-    }
-
-    private void closeSocket() {
-        if (channel != null) {
+    public void onShutdown() {
+        if (selected != null) {
+            selected.onShutdown();
+        } else if (channel != null) {
             channel.close();
         }
     }
 
-    void ifAmqp091(Consumer<AmqpConnection> action) {
-        if (selected instanceof AmqpConnection connection) {
-            action.accept(connection);
-        }
-    }
-
     @Override
-    public void onShutdown() {
-        if (selected == null) {
-            closeSocket();
-        } else {
-            selected.onShutdown();
-        }
+    public long loginTimeoutSeconds() {
+        return AmqpLimits.HANDSHAKE_TIMEOUT_SECONDS;
     }
 
     @Override
@@ -134,11 +110,6 @@ final class AmqpVersionSelector extends ByteToMessageDecoder implements TcpConne
     @Override
     public boolean failForMemory(String reason) {
         return selected != null && selected.failForMemory(reason);
-    }
-
-    @Override
-    public @Nullable MemoryPool heldDeliveryPool() {
-        return selected == null ? null : selected.heldDeliveryPool();
     }
 
     @Override

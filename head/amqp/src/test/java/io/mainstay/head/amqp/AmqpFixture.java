@@ -68,19 +68,17 @@ final class AmqpFixture implements AutoCloseable {
                         new CommitGate(),
                         config.messageMaxBytes(),
                         config.transactionMaxBytes());
-        this.head =
-                AmqpHead.start(
-                        config,
-                        new MessagingListener(
-                                ClientProtocol.AMQP,
-                                services,
-                                new ConnectionCleanupTracker(),
-                                authenticator,
-                                config.loopbackUsers(),
-                                RealPlatform.at(Path.of("target", "unused")).clock(),
-                                config.nodeName()),
-                        ProtocolTraffic.untracked("amqp"),
-                        null);
+        MessagingListener listener =
+                new MessagingListener(
+                        ClientProtocol.AMQP,
+                        services,
+                        new ConnectionCleanupTracker(),
+                        authenticator,
+                        config.loopbackUsers(),
+                        RealPlatform.at(Path.of("target", "unused")).clock(),
+                        config.nodeName());
+        alarm.addListener(listener::onAlarmChanged);
+        this.head = AmqpHead.start(config, listener, ProtocolTraffic.untracked("amqp"), null);
     }
 
     ConnectionFactory factory() {

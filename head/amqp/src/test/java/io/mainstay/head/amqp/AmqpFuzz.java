@@ -74,7 +74,7 @@ public final class AmqpFuzz {
                         config,
                         AmqpHead.standaloneListener(
                                 config, new FakeMessaging(), Authenticator.allowAll(), PLATFORM));
-        AmqpConnection connection = new AmqpConnection(shared, false);
+        AmqpConnection connection = new AmqpConnection(shared);
         LocalChannel channel = new LocalChannel();
         connection.addHandlers(channel.pipeline());
         try {

@@ -2,62 +2,70 @@ package io.mainstay.head.messaging;
 
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.client.ClientQuotas;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /// Closes a connection that stalls within a large message while the node's memory for such messages
 /// is short. Otherwise a few stalled clients would block all others. Confined to the event loop.
 final class LargeMessageWatchdog {
-    private static final long STALL_SECONDS = 15;
+    private static final long CHECK_MS = 1_000;
 
-    /// More than heartbeats amount to.
-    private static final long MIN_PROGRESS_BYTES = 16 << 10;
-
-    private final MessagingSocket socket;
+    private final MessagingConnection connection;
     private @Nullable Future<?> timer;
 
-    LargeMessageWatchdog(MessagingSocket socket) {
-        this.socket = socket;
+    LargeMessageWatchdog(MessagingConnection connection) {
+        this.connection = connection;
     }
 
-    /// Schedules a check if the connection holds a large message.
+    /// The transfer in one direction.
+    ///
+    /// @param bytes the total at the last progress
+    private record Progress(long bytes, int stalledSeconds) {
+        Progress next(boolean isExpected, long nowBytes, StallLimit limit) {
+            return !isExpected || nowBytes - bytes >= limit.minBytes()
+                    ? new Progress(nowBytes, 0)
+                    : new Progress(bytes, stalledSeconds + 1);
+        }
+    }
+
+    /// Starts the checks if the connection holds a large message.
     void watch() {
-        if (timer != null || socket.isClosing()) {
-            return;
-        }
-        boolean hadInput = awaitsInput();
-        boolean hadOutput = hasOutput();
-        if (hadInput || hadOutput) {
-            long minReceived = hadInput ? socket.activity.bytesIn.get() + MIN_PROGRESS_BYTES : 0;
-            long minSent = hadOutput ? sentBytes() + MIN_PROGRESS_BYTES : Long.MIN_VALUE;
-            timer =
-                    socket.schedule(
-                            TimeUnit.SECONDS.toMillis(STALL_SECONDS),
-                            () -> check(minReceived, minSent));
+        if (timer == null && !connection.isClosing() && holdsLargeMessage()) {
+            scheduleCheck(new Progress(receivedBytes(), 0), new Progress(sentBytes(), 0));
         }
     }
 
-    private void check(long minReceived, long minSent) {
+    private boolean holdsLargeMessage() {
+        return connection.awaitsLargeInput() || connection.hasLargeOutput();
+    }
+
+    private void scheduleCheck(Progress input, Progress output) {
+        timer = connection.schedule(CHECK_MS, () -> check(input, output));
+    }
+
+    private void check(Progress lastInput, Progress lastOutput) {
         timer = null;
-        ClientQuotas quotas = socket.listener().services().quotas();
-        if (awaitsInput()
-                && socket.activity.bytesIn.get() < minReceived
-                && socket.activity.input.isPoolHalfFull()) {
+        StallLimit limit = connection.stallLimit();
+        Progress input = lastInput.next(connection.awaitsLargeInput(), receivedBytes(), limit);
+        Progress output = lastOutput.next(connection.hasLargeOutput(), sentBytes(), limit);
+        if (input.stalledSeconds >= limit.seconds() && connection.isLargeInputPoolHalfFull()) {
             disconnect("sending");
-        } else if (hasOutput()
-                && sentBytes() < minSent
-                && quotas.areLargeDeliveriesPaused(socket.listener().protocol().externalName())) {
+        } else if (output.stalledSeconds >= limit.seconds() && areLargeDeliveriesPaused()) {
             disconnect("reading");
             // Frees the unread output before other connections get its share.
-            socket.channel().flush().close();
-        } else {
-            watch();
+            connection.channel().flush().close();
+        } else if (holdsLargeMessage()) {
+            scheduleCheck(input, output);
         }
+    }
+
+    private boolean areLargeDeliveriesPaused() {
+        MessagingListener listener = connection.listener();
+        return listener.services()
+                .quotas()
+                .areLargeDeliveriesPaused(listener.protocol().externalName());
     }
 
     /// Cancels the check, which would retain the closed connection and its buffers.
@@ -69,25 +77,21 @@ final class LargeMessageWatchdog {
     }
 
     private void disconnect(String action) {
-        socket.fail(
+        connection.fail(
                 new ClientException(
                         ClientErrors.Kind.LIMIT_REACHED,
                         "memory for large messages is low, and the client has stopped %s one for %s s"
-                                .formatted(action, STALL_SECONDS)));
+                                .formatted(action, connection.stallLimit().seconds())));
     }
 
-    private boolean awaitsInput() {
-        return socket.activity.hasLargeInput() && !socket.isReadPaused();
-    }
-
-    private boolean hasOutput() {
-        return socket.isAuthenticated() && socket.client().hasLargeOutput();
+    private long receivedBytes() {
+        return connection.activity.bytesIn.get();
     }
 
     /// Includes the sent part of the current frame, which only the outbound buffer knows.
     private long sentBytes() {
-        ChannelOutboundBuffer buffer = socket.channel().unsafe().outboundBuffer();
-        return socket.activity.bytesOut.get()
+        ChannelOutboundBuffer buffer = connection.channel().unsafe().outboundBuffer();
+        return connection.activity.bytesOut.get()
                 - (buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress());
     }
 }

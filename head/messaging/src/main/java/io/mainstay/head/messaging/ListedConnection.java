@@ -2,19 +2,13 @@ package io.mainstay.head.messaging;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.traffic.ClientIdentity;
-import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
-import io.mainstay.messaging.api.MessagingProtocol;
-import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientDetails;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.client.ClientTransport;
-import io.mainstay.messaging.client.MessagingClient;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.Secrets;
 
@@ -23,47 +17,54 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.concurrent.Executor;
 
-/// Joins a [MessagingSocket] to its [BrokerClient], and exposes both to management APIs, whose methods are thread-safe.
-final class ListedConnection implements ClientConnection, ClientTransport {
+/// The entry of a [MessagingConnection] in the node's connection list, through which management APIs
+/// read and close it. Thread-safe.
+public final class ListedConnection implements ClientConnection {
     private static final int MAX_NAME_CHARS = 255;
 
-    private final MessagingSocket socket;
+    private final MessagingConnection connection;
+    private final String id;
     private final MessagingUser user;
-    private final ClientDetails details;
     private final String mechanism;
+    private final String vhost;
+    private final ClientDetails details;
+    private final FrameLimits limits;
     private final boolean tls;
     private final long connectedAtMs;
     private final InetSocketAddress remote;
     private final InetSocketAddress local;
-    final BrokerClient client;
 
     /// See [ConnectionInfo#state].
-    volatile String state = "running";
+    private volatile String backpressure = "running";
 
-    ListedConnection(
-            MessagingSocket socket,
+    private volatile boolean closing;
+
+    /// The limits that the client has negotiated.
+    public record FrameLimits(int channelMax, long frameMax) {
+        static final FrameLimits NONE = new FrameLimits(0, 0);
+    }
+
+    /// Creates an entry that is not [listed][MessagingConnection#register] yet.
+    public ListedConnection(
+            MessagingConnection connection,
             Principal principal,
             String mechanism,
             String vhost,
-            ClientDetails details)
-            throws ClientException {
-        MessagingListener listener = socket.listener();
-        this.socket = socket;
-        this.details = details;
-        this.mechanism = mechanism;
+            ClientDetails details,
+            FrameLimits limits) {
+        MessagingListener listener = connection.listener();
+        this.connection = connection;
+        this.id = listener.nodeName() + "." + Secrets.text(12);
         this.user = new MessagingUser(listener.authenticator(), principal, vhost);
-        this.tls = TcpServer.tlsSession(socket.channel()) != null;
+        this.mechanism = mechanism;
+        this.vhost = vhost;
+        this.details = details;
+        this.limits = limits;
+        this.tls = TcpServer.tlsSession(connection.channel()) != null;
         this.connectedAtMs = listener.clock().wallMs();
-        this.remote = toInetAddress(socket.channel().remoteAddress());
-        this.local = toInetAddress(socket.channel().localAddress());
-        String id = listener.nodeName() + "." + Secrets.text(12);
-        this.client =
-                new BrokerClient(
-                        listener.services(),
-                        new MessagingClient.Identity(id, id, user, vhost),
-                        this);
+        this.remote = toInetAddress(connection.channel().remoteAddress());
+        this.local = toInetAddress(connection.channel().localAddress());
     }
 
     /// Falls back to a placeholder, because a broken socket has no address.
@@ -74,25 +75,42 @@ final class ListedConnection implements ClientConnection, ClientTransport {
     }
 
     void register() {
-        client.messaging().clients().onOpened(this);
-        socket.traffic()
-                .countMemory(() -> client.heldBytes() + socket.activity.input.countedBytes());
-        socket.traffic()
-                .identify(
-                        new ClientIdentity(
-                                user.name(), "", client.vhostName(), info().clientName(), id()));
+        connection.listener().messaging().clients().onOpened(this);
+        connection.traffic().countMemory(connection::heldBytes);
+        connection
+                .traffic()
+                .identify(new ClientIdentity(user.name(), "", vhost, info().clientName(), id));
         // A deletion just before the registration would go unnoticed.
         if (!user.exists()) {
             recheckPermissions();
         }
     }
 
-    @Override
-    public String id() {
-        return client.id();
+    /// Returns the user, which is confined to the event loop.
+    public MessagingUser user() {
+        return user;
     }
 
-    private String name() {
+    void setBackpressure(boolean blocked, boolean flow) {
+        String unblocked = flow ? "flow" : "running";
+        backpressure = blocked ? "blocked" : unblocked;
+    }
+
+    void setClosing() {
+        closing = true;
+    }
+
+    private String state() {
+        return closing ? "closing" : backpressure;
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    /// See [ConnectionInfo#name].
+    public String name() {
         return remote.getHostString()
                 + ":"
                 + remote.getPort()
@@ -116,7 +134,7 @@ final class ListedConnection implements ClientConnection, ClientTransport {
         return new ConnectionInfo(
                 name(),
                 user.name(),
-                client.vhostName(),
+                vhost,
                 details.protocol(),
                 mechanism,
                 tls,
@@ -124,99 +142,66 @@ final class ListedConnection implements ClientConnection, ClientTransport {
                 remote.getPort(),
                 local.getHostString(),
                 local.getPort(),
-                0,
-                0,
+                limits.channelMax(),
+                limits.frameMax(),
                 details.heartbeatSeconds(),
                 connectedAtMs,
-                state,
+                state(),
                 properties,
-                socket.activity.bytesIn.get(),
-                socket.activity.bytesOut.get());
+                connection.activity.bytesIn.get(),
+                connection.activity.bytesOut.get());
     }
 
     @Override
     public List<ChannelInfo> channels() {
-        return client.channelInfos(name(), state);
+        return connection.channelInfos(name(), state());
     }
 
     @Override
     public void close(String reason) {
-        socket.execute(() -> socket.fail(new ClientException(Kind.FORCED, reason)));
+        closing = true;
+        connection.execute(() -> connection.fail(new ClientException(Kind.FORCED, reason)));
     }
 
     @Override
     public void closeChannel(int number, String reason) {
-        if (number == 1) {
-            close(reason);
-        }
+        connection.execute(() -> connection.closeChannel(number, reason));
     }
 
     @Override
     public void recheckPermissions() {
-        socket.execute(
+        connection.execute(
                 () -> {
-                    if (socket.isClosing()) {
+                    if (connection.isClosing()) {
                         return;
                     }
                     try {
-                        if (!user.exists()) {
-                            throw new ClientException(
-                                    Kind.FORCED,
-                                    user.isRevokedNetworkClient()
-                                            ? "access without credentials was closed for this network"
-                                            : "user '%s' is deleted".formatted(user.name()));
-                        }
-                        client.recheckConsumers();
-                        socket.checkPermissions();
+                        checkUserExists();
+                        connection.recheckPermissions();
                     } catch (ClientException denied) {
-                        socket.fail(denied);
+                        connection.fail(denied);
                     }
                 });
+    }
+
+    private void checkUserExists() throws ClientException {
+        if (!user.exists()) {
+            throw new ClientException(
+                    Kind.FORCED,
+                    user.isRevokedNetworkClient()
+                            ? "access without credentials was closed for this network"
+                            : "user '%s' is deleted".formatted(user.name()));
+        }
     }
 
     void onAlarmChanged() {
-        socket.execute(
+        connection.execute(
                 () -> {
-                    if (!socket.isClosing()) {
-                        socket.onAlarmChanged();
-                        socket.scheduleFlush();
+                    if (!connection.isClosing()) {
+                        connection.blocker().update();
+                        connection.onAlarmChanged();
+                        connection.scheduleFlush();
                     }
                 });
-    }
-
-    @Override
-    public Executor eventLoop() {
-        return socket.channel().eventLoop();
-    }
-
-    @Override
-    public void scheduleFlush() {
-        socket.scheduleFlush();
-    }
-
-    @Override
-    public void retryAfterCleanup(int attempt, Runnable action) {
-        socket.retryAfterCleanup(attempt, action);
-    }
-
-    @Override
-    public void onRouted(QueueView queue) {
-        socket.traffic()
-                .flow(
-                        queue.type() == QueueView.Type.DELAYED
-                                ? FlowKind.DELAYED_WRITE
-                                : FlowKind.QUEUE_WRITE,
-                        queue.name())
-                .add(1);
-    }
-
-    @Override
-    public void onDelivered(QueueView queue) {
-        socket.traffic().flow(FlowKind.QUEUE_READ, queue.name()).add(1);
-    }
-
-    @Override
-    public MessagingProtocol protocol() {
-        return MessagingProtocol.of(details.protocol());
     }
 }

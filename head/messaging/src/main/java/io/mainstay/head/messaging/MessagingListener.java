@@ -67,25 +67,21 @@ public record MessagingListener(
 
     MessagingLogin newLogin(Channel channel) {
         SocketTrust trust = SocketTrust.of(channel);
-        MessagingLogin login =
-                newLogin(
-                        channel.remoteAddress(),
-                        trust == SocketTrust.NONE ? null : TcpServer.tlsSession(channel));
-        return trust == SocketTrust.ADDRESS_AND_CERTIFICATE ? login : login.ignoringAddress();
-    }
-
-    public MessagingLogin newLogin(@Nullable SocketAddress remote, @Nullable SSLSession tls) {
+        SocketAddress remote = channel.remoteAddress();
+        SSLSession tls = trust == SocketTrust.NONE ? null : TcpServer.tlsSession(channel);
         boolean loopback =
                 remote instanceof InetSocketAddress address
                         && address.getAddress().isLoopbackAddress();
-        return new MessagingLogin(
-                authenticator,
-                loopbackUsers,
-                loopback,
-                new ClientLogin(authenticator, remote, tls));
+        MessagingLogin login =
+                new MessagingLogin(
+                        authenticator,
+                        loopbackUsers,
+                        loopback,
+                        new ClientLogin(authenticator, remote, tls));
+        return trust == SocketTrust.ADDRESS_AND_CERTIFICATE ? login : login.ignoringAddress();
     }
 
-    /// Notifies the [MessagingSocket]s of all protocols that the resource alarm was raised or cleared.
+    /// Notifies the connections of all protocols that the resource alarm was raised or cleared.
     public void onAlarmChanged() {
         for (ClientConnection connection : messaging().clients().connections()) {
             if (connection instanceof ListedConnection listed) {

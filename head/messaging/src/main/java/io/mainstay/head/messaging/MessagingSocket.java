@@ -5,20 +5,20 @@ import io.mainstay.access.api.Resource;
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.traffic.ClientTraffic;
-import io.mainstay.head.tcp.TcpConnection;
-import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.MessagingProtocol;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientDetails;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
-import io.netty.channel.Channel;
+import io.mainstay.messaging.client.LargeBufferAccount;
+import io.mainstay.messaging.client.MessagingClient;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +26,12 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The connection of a protocol that translates frames to a [BrokerClient]. It hands frames to the subclass in order, batches writes, and pauses reads for backpressure. Confined to the event loop.
+/// The connection of a protocol that translates frames to a [BrokerClient]. It hands frames to the
+/// subclass in order, and batches writes. Confined to the event loop.
 ///
 /// ```
 /// OPEN ── close, fail, or the last frame of a closed socket ──► DRAINING
@@ -39,53 +39,37 @@ import java.util.function.Consumer;
 /// FINISHING ── nothing is awaited, no publish is pending ──► RELEASED ──► the socket closes
 /// ```
 /// A close that stalls is forced after [#CLOSE_TIMEOUT_MS].
-public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
-        implements TcpConnection {
+public abstract class MessagingSocket extends MessagingConnection {
     private static final Logger LOG = LoggerFactory.getLogger(MessagingSocket.class);
     private static final long CLOSE_TIMEOUT_MS = 15_000;
-    private static final long THROTTLE_CHECK_MS = 2;
-    private static final long RETRY_DELAY_MS = 100;
+    private static final long LINGER_CHECK_MS = 50;
 
     /// The continuation of a request.
     public interface Step<T> {
         void accept(T value) throws ClientException;
     }
 
-    private enum Phase {
-        OPEN,
-        DRAINING,
-        FINISHING,
-        RELEASED
-    }
+    /// Counts the largest input since frames last stopped waiting.
+    private final LargeBufferAccount input;
 
-    private final MessagingListener listener;
-    final SocketActivityMonitor activity;
-    private @Nullable Channel channel;
-    private ClientTraffic traffic = ClientTraffic.UNTRACKED;
-    private @Nullable ListedConnection listed;
+    private @Nullable BrokerClient client;
     private String mechanism = "PLAIN";
-    private Phase phase = Phase.OPEN;
 
     /// The frames that wait, or `null` if none does. Reads pause meanwhile, which bounds it.
     private @Nullable ArrayDeque<Object> inbox;
 
     private int awaited;
     private boolean flushScheduled;
-    private boolean throttleCheckScheduled;
-    private boolean readPaused;
     private boolean inputEnded;
-    private boolean failed;
+    private boolean finishing;
     private boolean outputEnded;
     private @Nullable Runnable lastWords;
-    private @Nullable Future<?> closeTimer;
 
     protected MessagingSocket(MessagingListener listener) {
-        this.listener = listener;
-        this.activity = new SocketActivityMonitor(this);
+        super(listener);
+        this.input =
+                listener.services().quotas().newInputAccount(listener.protocol().externalName());
     }
-
-    /// Adds the handlers that turn bytes into frames.
-    protected abstract void addCodecs(ChannelPipeline pipeline);
 
     /// Handles a frame, which is released afterwards. An exception [fails][#fail] the connection.
     protected abstract void onFrame(Object frame) throws ClientException;
@@ -106,17 +90,8 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         client().stopConsumers();
     }
 
-    protected void onAlarmChanged() {}
-
     /// Called after users or permissions have changed. Consumers are already checked.
     protected void checkPermissions() throws ClientException {}
-
-    protected void sendHeartbeat() {}
-
-    protected void onHeartbeatTimeout() {
-        log("missed heartbeats from the client");
-        channel().close();
-    }
 
     protected void beforeFlush() {}
 
@@ -125,47 +100,13 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         return false;
     }
 
-    @Override
-    public void addHandlers(ChannelPipeline pipeline) {
-        channel = pipeline.channel();
-        traffic = TcpServer.trafficOf(pipeline.channel());
-        pipeline.addLast(activity);
-        addCodecs(pipeline);
-        pipeline.addLast(this);
-    }
-
-    public final Channel channel() {
-        return Check.present(channel, "connection has no socket");
-    }
-
     /// Returns the size of the deliveries that the protocol's own flow control still holds.
     protected long waitingDeliveryBytes() {
         return queuedOutputBytes();
     }
 
-    public final ClientTraffic traffic() {
-        return traffic;
-    }
-
-    public final MessagingListener listener() {
-        return listener;
-    }
-
     public final BrokerClient client() {
-        return Check.present(listed, "the connection is not open").client;
-    }
-
-    @Override
-    public final boolean isAuthenticated() {
-        return listed != null;
-    }
-
-    public final boolean isClosing() {
-        return phase != Phase.OPEN;
-    }
-
-    public final boolean isAlarmRaised() {
-        return listener.services().alarm().isBlocked();
+        return Check.present(client, "the connection is not open");
     }
 
     @Override
@@ -176,23 +117,48 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     @Override
     public @Nullable MemoryPool poolToAwait() {
-        return listed == null ? null : listed.client.poolToAwait(incompleteInputBytes());
-    }
-
-    boolean hasWaitingFrames() {
-        return awaited > 0 || inbox != null;
+        return client == null ? null : client.poolToAwait(incompleteInputBytes());
     }
 
     @Override
     public long flowControlledBytes() {
-        return listed == null ? 0 : listed.client.unwrittenBytes();
+        return client == null ? 0 : client.unwrittenBytes();
+    }
+
+    @Override
+    protected final boolean hasLargeOutput() {
+        return client != null && client.hasLargeOutput();
+    }
+
+    @Override
+    protected final long heldBytes() {
+        return client().heldBytes() + input.countedBytes();
+    }
+
+    @Override
+    protected final List<ChannelInfo> channelInfos(String connectionName, String state) {
+        return client().channelInfos(connectionName, state);
+    }
+
+    /// The connection is listed as its only channel.
+    @Override
+    protected final void closeChannel(int number, String reason) {
+        if (number == 1) {
+            fail(new ClientException(Kind.FORCED, reason));
+        }
+    }
+
+    @Override
+    protected final void recheckPermissions() throws ClientException {
+        client().recheckConsumers();
+        checkPermissions();
     }
 
     // Logging in.
 
     /// Whether the client has presented a certificate that can log it in.
     public final boolean hasCertificate() {
-        return listener.newLogin(channel()).hasCertificate();
+        return newLogin().hasCertificate();
     }
 
     /// @param user `null` or empty to log in by a certificate or a network rule
@@ -206,8 +172,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     public final CompletableFuture<Principal> login(@Nullable AuthCredentials credentials) {
         CompletableFuture<Principal> result = new CompletableFuture<>();
-        MessagingLogin login = listener.newLogin(channel());
-        Consumer<MessagingLogin.Outcome> done = outcome -> execute(() -> onLogin(outcome, result));
+        MessagingLogin login = newLogin();
+        Consumer<MessagingLogin.Outcome> done =
+                loginCallback(result::complete, () -> result.completeExceptionally(loginRefused()));
         if (credentials == null) {
             mechanism = hasCertificate() ? "EXTERNAL" : "ANONYMOUS";
             login.authenticateImplicitly(done);
@@ -218,17 +185,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         return result;
     }
 
-    private void onLogin(MessagingLogin.Outcome outcome, CompletableFuture<Principal> result) {
-        switch (outcome) {
-            case MessagingLogin.Outcome.Granted(Principal user) -> result.complete(user);
-            case MessagingLogin.Outcome.Rejected(String reason) -> {
-                log("login rejected: " + reason);
-                result.completeExceptionally(
-                        new ClientException(
-                                Kind.LOGIN_REFUSED,
-                                "login was refused; the node's log has the reason"));
-            }
-        }
+    private static ClientException loginRefused() {
+        return new ClientException(
+                Kind.LOGIN_REFUSED, "login was refused; the node's log has the reason");
     }
 
     /// @param vhost `null` for that of the user's home namespace
@@ -248,12 +207,26 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             int retries,
             CompletableFuture<BrokerClient> result) {
         try {
-            if (isClosing() || listed != null) {
+            if (isClosing() || client != null) {
                 throw new ClientException(Kind.INVALID, "the connection is already open or closed");
             }
-            listed = new ListedConnection(this, user, mechanism, vhost, details);
-            listed.register();
-            result.complete(listed.client);
+            ListedConnection entry =
+                    new ListedConnection(
+                            this,
+                            user,
+                            mechanism,
+                            vhost,
+                            details,
+                            ListedConnection.FrameLimits.NONE);
+            client =
+                    new BrokerClient(
+                            listener().services(),
+                            new MessagingClient.Identity(
+                                    entry.id(), entry.id(), entry.user(), vhost),
+                            new BrokerClientTransport(
+                                    this, MessagingProtocol.of(details.protocol())));
+            register(entry);
+            result.complete(client);
         } catch (ClientException error) {
             if (error.kind() == Kind.LIMIT_REACHED && retries < BrokerClient.MAX_LOCK_RETRIES) {
                 retryAfterCleanup(
@@ -264,20 +237,50 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    void retryAfterCleanup(int attempt, Runnable action) {
-        schedule(
-                attempt * RETRY_DELAY_MS,
-                () ->
-                        listener.cleanupTracker()
-                                .awaitCleanup(channel().eventLoop(), () -> execute(action)));
+    // Input.
+
+    @Override
+    final void onInput(ChannelHandlerContext context, Object message) {
+        long undecodedBytes = incompleteInputBytes();
+        if (message instanceof ByteBuf bytes && !isClosing()) {
+            undecodedBytes += bytes.readableBytes();
+            reserveInput(undecodedBytes);
+        }
+        if (isClosing()) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
+        context.fireChannelRead(message);
+        if (hasWaitingFrames() && !isClosing() && !input.isCounted()) {
+            long decodedBytes = Math.max(0, undecodedBytes - incompleteInputBytes());
+            setWaitingInputBytes(waitingInputBytes() + decodedBytes);
+        }
     }
 
-    /// @param sendMs the longest time without output, or 0
-    /// @param timeoutMs the longest time without input, or 0
-    public final void startHeartbeats(long sendMs, long timeoutMs) {
-        if (!isClosing()) {
-            activity.start(sendMs, timeoutMs);
+    /// Runs before the decoder, which copies a complete frame to the heap even if it must wait.
+    private void reserveInput(long bytes) {
+        try {
+            input.growTo(bytes);
+            watchLargeMessages();
+        } catch (ClientException full) {
+            input.shrinkTo(0);
+            setWaitingInputBytes(0);
+            fail(full);
         }
+    }
+
+    private boolean hasWaitingFrames() {
+        return awaited > 0 || inbox != null;
+    }
+
+    @Override
+    final boolean awaitsLargeInput() {
+        return input.isCounted() && !isReadPaused();
+    }
+
+    @Override
+    final boolean isLargeInputPoolHalfFull() {
+        return input.isPoolHalfFull();
     }
 
     // Frames.
@@ -300,10 +303,10 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     private boolean mustWait(Object frame) {
         return awaited > 0
-                || (listed != null
-                        && isAlarmRaised()
+                || (client != null
                         && !(frame instanceof ClientException)
-                        && isPublish(frame));
+                        && isPublish(frame)
+                        && blocker().onPublish());
     }
 
     private void dispatch(Object frame) {
@@ -311,7 +314,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             if (frame instanceof ClientException malformed) {
                 throw malformed;
             }
-            traffic.onRequest();
+            traffic().onRequest();
             onFrame(frame);
         } catch (ClientException | RuntimeException e) {
             fail(ClientException.of(e));
@@ -348,7 +351,7 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
     private <T> void resume(Step<T> step, T value) {
         awaited--;
         try {
-            if (phase != Phase.RELEASED) {
+            if (!isReleased()) {
                 step.accept(value);
             }
         } catch (ClientException | RuntimeException e) {
@@ -367,7 +370,8 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// Makes sure that the current iteration is finished, with a call to [#beforeFlush].
+    /// The iteration ends with a call to [#beforeFlush].
+    @Override
     public final void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
@@ -389,62 +393,33 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
             fail(ClientException.of(e));
         }
         flushScheduled = false;
-        if (listed != null) {
-            listed.client.flush();
+        if (client != null) {
+            client.flush();
         }
         channel().flush();
-        if (listed != null && channel().isWritable() && !hasBufferedOutput()) {
-            listed.client.onOutputWritten(
-                    listed.client.hasLargeOutput() ? waitingDeliveryBytes() : 0);
+        if (client != null && channel().isWritable() && !hasBufferedOutput()) {
+            client.onOutputWritten(client.hasLargeOutput() ? waitingDeliveryBytes() : 0);
         }
         if (isClosing()) {
             continueClosing();
         } else if (inputEnded && awaited == 0) {
             close();
         } else {
-            applyBackpressure();
-            activity.watchdog.watch();
+            updateReads();
+            watchLargeMessages();
         }
     }
 
-    private void applyBackpressure() {
-        boolean flow = false;
-        if (listed != null) {
-            boolean throttled = listed.client.isThrottled();
-            if (throttled && !throttleCheckScheduled) {
-                throttleCheckScheduled = true;
-                schedule(
-                        THROTTLE_CHECK_MS,
-                        () -> {
-                            throttleCheckScheduled = false;
-                            scheduleFlush();
-                        });
-            }
-            flow = throttled || listed.client.exceedsPendingLimit();
-            String unblocked = flow ? "flow" : "running";
-            boolean blocked = inbox != null && awaited == 0;
-            activity.setBlocked(blocked);
-            listed.state = blocked ? "blocked" : unblocked;
-        }
-        pauseReads(flow || inbox != null);
+    private void updateReads() {
+        boolean overPendingLimit = client != null && client.exceedsPendingLimit();
+        boolean throttled = client != null && client.isThrottled();
+        applyBackpressure(inbox != null, overPendingLimit, throttled);
         if (!hasWaitingFrames()) {
-            activity.countWaiting(0);
+            setWaitingInputBytes(0);
+            if (!overPendingLimit && !throttled) {
+                input.shrinkTo(incompleteInputBytes());
+            }
         }
-        if (!readPaused && awaited == 0) {
-            activity.releaseInput(incompleteInputBytes());
-        }
-    }
-
-    private void pauseReads(boolean pause) {
-        readPaused = pause;
-        if (channel().isActive() && channel().config().isAutoRead() == pause) {
-            channel().config().setAutoRead(!pause);
-        }
-    }
-
-    /// Includes a pause by the server's guards.
-    boolean isReadPaused() {
-        return readPaused || !channel().config().isAutoRead();
     }
 
     @Override
@@ -456,19 +431,9 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
 
     // Closing.
 
-    /// Reports the error through [#onError], and closes the connection. Only the first call has an effect.
-    public final void fail(ClientException error) {
-        if (failed || phase == Phase.RELEASED) {
-            return;
-        }
-        failed = true;
+    @Override
+    protected final void closeWithError(ClientException error) {
         lastWords = null;
-        if (error.kind() != Kind.SHUTDOWN && error.kind() != Kind.LOGIN_REFUSED) {
-            log(error.getMessage());
-        }
-        if (error.kind() != Kind.SHUTDOWN && error.kind() != Kind.FORCED) {
-            traffic.onError();
-        }
         close();
         onError(error);
         beforeFlush();
@@ -480,18 +445,17 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         if (isClosing()) {
             return;
         }
-        phase = Phase.DRAINING;
+        beginClosing();
         activity.stop();
         if (inbox != null) {
             inbox.forEach(ReferenceCountUtil::release);
             inbox = null;
         }
-        if (listed != null) {
-            listed.state = "closing";
+        if (client != null) {
+
             stopConsumers();
         }
-        pauseReads(false);
-        startCloseTimer();
+        startCloseTimer(CLOSE_TIMEOUT_MS);
         scheduleFlush();
     }
 
@@ -503,35 +467,29 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void startCloseTimer() {
-        if (closeTimer == null) {
-            closeTimer =
-                    schedule(
-                            CLOSE_TIMEOUT_MS,
-                            () -> {
-                                lastWords = null;
-                                close();
-                                finish();
-                                release();
-                                channel().close();
-                            });
-        }
+    @Override
+    protected final void onCloseTimeout() {
+        lastWords = null;
+        close();
+        finish();
+        releaseAndCloseSocket();
+        channel().close();
     }
 
     private void continueClosing() {
         if (awaited == 0) {
             finish();
         }
-        if (awaited == 0 && (listed == null || listed.client.whenIdle().isDone())) {
-            release();
+        if (awaited == 0 && (client == null || client.whenIdle().isDone())) {
+            releaseAndCloseSocket();
         }
     }
 
     private void finish() {
-        if (phase == Phase.DRAINING) {
-            phase = Phase.FINISHING;
+        if (!finishing) {
+            finishing = true;
             try {
-                if (listed != null) {
+                if (client != null) {
                     onClosing();
                 }
             } catch (RuntimeException e) {
@@ -540,24 +498,16 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void release() {
-        if (phase == Phase.RELEASED) {
-            return;
+    private void releaseAndCloseSocket() {
+        if (!isReleased()) {
+            input.shrinkTo(0);
+            var _ = release().thenRun(this::onReleased);
         }
-        phase = Phase.RELEASED;
-        activity.releaseInput(0);
-        if (listed == null) {
-            onReleased();
-            return;
-        }
-        CompletableFuture<Void> cleanup = new CompletableFuture<>();
-        listener.cleanupTracker().register(cleanup);
-        listener.messaging().clients().onClosed(listed);
-        listed.client.close(
-                () -> {
-                    cleanup.complete(null);
-                    onReleased();
-                });
+    }
+
+    @Override
+    protected final void closeClient(Runnable done) {
+        client().close(done);
     }
 
     private void onReleased() {
@@ -567,21 +517,32 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         }
         outputEnded = true;
         channel().flush();
-        Future<?> timer = Check.present(closeTimer, "the connection is not closing");
-        channel().closeFuture().addListener(_ -> timer.cancel(false));
-        activity.closeWhenQuiet(failed ? -1 : activity.bytesIn.get());
+        closeWhenQuiet(hasFailed() ? -1 : activity.bytesIn.get());
     }
 
-    @Override
-    public void onShutdown() {
-        fail(new ClientException(Kind.SHUTDOWN, "the node is shutting down"));
+    /// Closing a socket with unread input resets it, and the client could miss the last frame.
+    private void closeWhenQuiet(long bytesBefore) {
+        long bytes = activity.bytesIn.get();
+        if (!channel().isActive()) {
+            return;
+        }
+        if (bytes != bytesBefore) {
+            schedule(LINGER_CHECK_MS, () -> closeWhenQuiet(bytes));
+        } else {
+            // Bypasses the codecs, and completes after all earlier output.
+            channel()
+                    .pipeline()
+                    .firstContext()
+                    .writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(ChannelFutureListener.CLOSE);
+        }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         inputEnded = true;
-        startCloseTimer();
-        if (listed != null) {
+        startCloseTimer(CLOSE_TIMEOUT_MS);
+        if (client != null) {
             stopConsumers();
         }
         scheduleFlush();
@@ -603,22 +564,5 @@ public abstract class MessagingSocket extends ChannelInboundHandlerAdapter
         } else {
             fail(ClientException.of(cause));
         }
-    }
-
-    Future<?> schedule(long delayMs, Runnable action) {
-        return channel().eventLoop().schedule(action, delayMs, TimeUnit.MILLISECONDS);
-    }
-
-    /// Runs the action on the event loop, or drops it if the listener is closed. Thread-safe.
-    public final void execute(Runnable action) {
-        try {
-            channel().eventLoop().execute(action);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Dropped a task for {}: its event loop has shut down", channel());
-        }
-    }
-
-    private void log(String message) {
-        listener.log(channel().remoteAddress(), message);
     }
 }

@@ -36,7 +36,7 @@ public final class MessagingUser implements ClientUser {
     private boolean authDisabled;
 
     /// @param loginUser the user that opened the connection
-    public MessagingUser(Authenticator users, Principal loginUser, String vhost) {
+    MessagingUser(Authenticator users, Principal loginUser, String vhost) {
 
         this.users = users;
         this.loginUser = loginUser;
@@ -59,7 +59,7 @@ public final class MessagingUser implements ClientUser {
         return currentUser() != null;
     }
 
-    public boolean isRevokedNetworkClient() {
+    boolean isRevokedNetworkClient() {
         return loginUser.networkClient() != null && !exists();
     }
 

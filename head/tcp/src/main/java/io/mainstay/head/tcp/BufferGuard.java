@@ -150,9 +150,7 @@ final class BufferGuard extends ReadGate {
         long bytes = unread + input + connection.queuedOutputBytes();
         // A decoder doubles its buffer as it grows, so input counts twice.
         count(bytes > UNCOUNTED_BYTES ? bytes + input : 0);
-        if (backlog > unread && connection.heldDeliveryPool() != null) {
-            bytes += backlog - unread;
-        }
+
         long minChange = bytes > ALLOWANCE_BYTES ? ALLOWANCE_BYTES : 1;
         if (bytes <= UNCOUNTED_BYTES || Math.abs(bytes - bytesAtLastProgress) >= minChange) {
             bytesAtLastProgress = bytes;
@@ -226,11 +224,9 @@ final class BufferGuard extends ReadGate {
         }
         boolean blocksOthers = throttle != null && throttle.blocksOthers();
         boolean isExcessive =
-                (countedBytes > 0
-                                && pool.usedBytes() > pool.limitBytes() / 2
-                                && memory.isAboveAverage(countedBytes))
-                        || (connection.heldDeliveryPool() instanceof MemoryPool deliveries
-                                && deliveries.isFull());
+                countedBytes > 0
+                        && pool.usedBytes() > pool.limitBytes() / 2
+                        && memory.isAboveAverage(countedBytes);
         if ((blocksOthers && stalledSeconds >= TURN_SECONDS)
                 || (isExcessive && stalledSeconds >= STALL_SECONDS)) {
             disconnect(

@@ -21,7 +21,7 @@ final class LoginGuard extends ReadGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginGuard.class);
 
-    static final long TIMEOUT_SECONDS = 30;
+    static final long DEFAULT_TIMEOUT_SECONDS = 30;
     static final int MAX_BYTES = 256 << 10;
 
     /// Enough for an ordinary login, which therefore works when others have used up the
@@ -47,12 +47,15 @@ final class LoginGuard extends ReadGate {
     public void handlerAdded(ChannelHandlerContext context) {
         timeout =
                 context.executor()
-                        .schedule(() -> onTimeout(context), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                        .schedule(
+                                () -> onTimeout(context),
+                                connection.loginTimeoutSeconds(),
+                                TimeUnit.SECONDS);
     }
 
     private void onTimeout(ChannelHandlerContext context) {
         if (!removeIfAuthenticated(context)) {
-            reject(context, "it did not log in within " + TIMEOUT_SECONDS + " s");
+            reject(context, "it did not log in within " + connection.loginTimeoutSeconds() + " s");
         }
     }
 

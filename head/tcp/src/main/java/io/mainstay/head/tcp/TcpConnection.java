@@ -24,6 +24,11 @@ public interface TcpConnection {
         return true;
     }
 
+    /// Returns the time from the accept until the client must be [authenticated][#isAuthenticated].
+    default long loginTimeoutSeconds() {
+        return LoginGuard.DEFAULT_TIMEOUT_SECONDS;
+    }
+
     /// Returns the buffered input that cannot be handled until the client sends or reads more.
     /// Called after each read from the socket.
     default long incompleteInputBytes() {
@@ -39,12 +44,6 @@ public interface TcpConnection {
     /// a consumer. It does not count as unread, so a slow consumer is neither throttled nor closed.
     default long flowControlledBytes() {
         return 0;
-    }
-
-    /// Returns the pool in which the flow-controlled output holds memory now, if it does. While that pool
-    /// is full, other clients wait for this one, so it is closed if it stalls.
-    default @Nullable MemoryPool heldDeliveryPool() {
-        return null;
     }
 
     /// Returns the pool that must have room before more input is read, if there is one. Called after

@@ -3,7 +3,6 @@ package io.mainstay.head.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.memory.JvmMemory;
-import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.MemoryTree;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -11,7 +10,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -34,7 +32,6 @@ class ConnectionGuardsTest {
         boolean authenticated;
         long incomplete;
         long flowControlled;
-        @Nullable MemoryPool deliveries;
 
         Client(boolean authenticated) {
             this(authenticated, memory);
@@ -75,11 +72,6 @@ class ConnectionGuardsTest {
         }
 
         @Override
-        public @Nullable MemoryPool heldDeliveryPool() {
-            return deliveries;
-        }
-
-        @Override
         public void addHandlers(ChannelPipeline pipeline) {}
 
         @Override
@@ -101,7 +93,7 @@ class ConnectionGuardsTest {
         Client user = new Client(false);
         user.authenticated = true;
 
-        pass(LoginGuard.TIMEOUT_SECONDS - 1, silent, user);
+        pass(LoginGuard.DEFAULT_TIMEOUT_SECONDS - 1, silent, user);
         assertThat(silent.send(1).channel.isOpen()).isTrue();
         pass(1, silent, user);
 
@@ -188,22 +180,6 @@ class ConnectionGuardsTest {
 
         assertThat(consumer.isRead()).isTrue();
         assertThat(consumer.channel.isOpen()).isTrue();
-    }
-
-    @Test
-    void aStalledConsumerIsClosedOnceOthersWaitForItsMemory() {
-        Client consumer = new Client(true);
-        MemoryPool deliveries = MemoryPool.withLimit(2 * MIB);
-        consumer.deliveries = deliveries;
-        consumer.flowControlled = MIB;
-        deliveries.add(MIB);
-        consumer.channel.write(Unpooled.wrappedBuffer(new byte[MIB]));
-        pass(2 * BufferGuard.STALL_SECONDS, consumer.send(1));
-        assertThat(consumer.channel.isOpen()).isTrue();
-
-        deliveries.add(MIB);
-        pass(1, consumer);
-        assertThat(consumer.channel.isOpen()).isFalse();
     }
 
     @Test

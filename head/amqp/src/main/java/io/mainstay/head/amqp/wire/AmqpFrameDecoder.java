@@ -28,8 +28,8 @@ public final class AmqpFrameDecoder extends ByteToMessageDecoder {
         /// Reports a malformed frame. No more frames follow.
         void onFrameError(AmqpException error);
 
-        /// Reports the number of bytes received.
-        void onBytesRead(int bytes);
+        /// Reports that input has arrived, before its frames.
+        void onRead();
     }
 
     private static final int PROTOCOL_HEADER_BYTES = 8;
@@ -57,9 +57,7 @@ public final class AmqpFrameDecoder extends ByteToMessageDecoder {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        if (message instanceof ByteBuf bytes) {
-            listener.onBytesRead(bytes.readableBytes());
-        }
+        listener.onRead();
         super.channelRead(context, message);
     }
 

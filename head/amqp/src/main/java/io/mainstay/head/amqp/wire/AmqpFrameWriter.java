@@ -27,7 +27,6 @@ public final class AmqpFrameWriter {
     private @Nullable ByteBuf chunk;
     private int frameStart;
     private long frameMax;
-    private long bytesOut;
 
     /// @param frameMax the maximum total frame size
     public AmqpFrameWriter(ChannelHandlerContext context, long frameMax) {
@@ -37,11 +36,6 @@ public final class AmqpFrameWriter {
 
     public void frameMax(long bytes) {
         frameMax = bytes;
-    }
-
-    /// The number of bytes passed to the socket.
-    public long bytesOut() {
-        return bytesOut;
     }
 
     /// Begins a method frame; write the arguments, then call [#end].
@@ -88,7 +82,7 @@ public final class AmqpFrameWriter {
             target.writeBytes(part);
         } else {
             writeChunk(false);
-            bytesOut += bytes;
+
             context.write(Unpooled.wrappedBuffer(part));
         }
         ensureWritable(1).writeByte(FrameType.END);
@@ -113,7 +107,7 @@ public final class AmqpFrameWriter {
             last.release();
             return;
         }
-        bytesOut += last.readableBytes();
+
         if (written == null) {
             context.writeAndFlush(last);
         } else {
@@ -163,7 +157,7 @@ public final class AmqpFrameWriter {
         if (current == null) {
             return;
         }
-        bytesOut += current.readableBytes();
+
         if (whole) {
             chunk = null;
             context.write(current);

@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.head.messaging;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.NetworkClient;
@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /// Closes the connections of deleted users, with RabbitMQ's message. The messaging domain knows the
 /// connections but not the users. When a node's first user is created, connections of non-users are
 /// closed too. A password change closes nothing, as in RabbitMQ. The other connections recheck
-/// their consumers, because a role or a binding may have changed.
-final class DeletedUserDisconnector {
+/// their consumers and network rules, because a role, a binding or a rule may have changed.
+public final class DeletedUserDisconnector {
 
     private final AccessControl access;
     private final ClientConnections clients;
@@ -29,7 +29,7 @@ final class DeletedUserDisconnector {
     }
 
     /// Starts watching for deleted users. Call it before clients are accepted.
-    static void watch(AccessControl access, ClientConnections clients) {
+    public static void watch(AccessControl access, ClientConnections clients) {
         access.onChange(new DeletedUserDisconnector(access, clients)::onUsersChanged);
     }
 
@@ -42,6 +42,10 @@ final class DeletedUserDisconnector {
         Map<String, Long> before = createdMsByUser;
         createdMsByUser = currentUsers();
         if (createdMsByUser.isEmpty()) {
+            // Network rules also apply to a node without users.
+            clients.connections().stream()
+                    .filter(connection -> connection.info().user().equals(NetworkClient.NAME))
+                    .forEach(ClientConnection::recheckPermissions);
             return;
         }
         boolean isAnyDeleted =
