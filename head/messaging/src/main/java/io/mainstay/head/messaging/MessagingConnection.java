@@ -249,6 +249,10 @@ public abstract class MessagingConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    final boolean hasPausedReads() {
+        return readPaused;
+    }
+
     /// Includes a pause by the server's guards.
     final boolean isReadPaused() {
         return readPaused || !channel().config().isAutoRead();

@@ -116,6 +116,18 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
         connection.onInput(context, message);
     }
 
+    /// Enforces the connection's pause. A decoder asks for more input after any read from which it
+    /// emitted no frame, even while auto-read is off.
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (connection.hasPausedReads()) {
+            // A guard may have turned it on. The end of the pause must find it off.
+            context.channel().config().setAutoRead(false);
+        } else {
+            context.read();
+        }
+    }
+
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof ByteBuf bytes) {
