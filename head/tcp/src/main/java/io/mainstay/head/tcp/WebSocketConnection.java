@@ -2,6 +2,7 @@ package io.mainstay.head.tcp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mainstay.common.memory.MemoryPool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -222,6 +223,11 @@ final class WebSocketConnection extends ChannelDuplexHandler implements TcpConne
     @Override
     public long incompleteInputBytes() {
         return decoder.bufferedBytes() + protocol.incompleteInputBytes();
+    }
+
+    @Override
+    public @Nullable MemoryPool poolToAwait() {
+        return protocol.poolToAwait();
     }
 
     @Override
