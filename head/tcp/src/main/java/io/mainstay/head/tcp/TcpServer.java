@@ -273,6 +273,11 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 .set(traffic.open(channel.remoteAddress(), channel.localAddress(), heapBytes));
         open.put(channel, connection);
         channel.closeFuture().addListener(closed -> onClosed(channel));
+        addHandlers(channel, connection);
+    }
+
+    /// Adds the guards, and behind them the protocol's handlers.
+    void addHandlers(Channel channel, C connection) {
         LoginReadAllocator reads = new LoginReadAllocator();
         channel.config().setRecvByteBufAllocator(reads);
         if (connection.isAuthenticated()) {
