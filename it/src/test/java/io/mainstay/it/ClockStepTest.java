@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -219,8 +219,8 @@ class ClockStepTest {
                         TestHost.local(),
                         TestHost.local(),
                         new TestHost(java, local.flags(), local.address(), local.peerAddress()));
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(JavaProcess.sameClasspath(), home, hosts, _ -> List.of())) {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(JavaProcess.sameClasspath(), home, hosts, _ -> List.of())) {
             NodeProcess node = cluster.nodes().getLast();
             for (String offset : List.of("-30d", "+4000d", "+0")) {
                 node.kill();

@@ -2,7 +2,7 @@ package io.mainstay.it.amqp;
 
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
@@ -39,14 +39,14 @@ final class BrokerFixture implements AutoCloseable {
     /// The directory of the nodes, if this fixture started them.
     private final @Nullable Path home;
 
-    private final @Nullable ThreeNodeCluster cluster;
+    private final @Nullable TestCluster<NodeProcess> cluster;
 
     private BrokerFixture(
             String host,
             List<Integer> ports,
             @Nullable NodeProcess node,
             @Nullable Path home,
-            @Nullable ThreeNodeCluster cluster) {
+            @Nullable TestCluster<NodeProcess> cluster) {
         this.host = host;
         this.ports = ports;
         this.node = node;
@@ -58,7 +58,7 @@ final class BrokerFixture implements AutoCloseable {
         String address = System.getProperty(ADDRESS, "");
         if (address.equals(CLUSTER)) {
             Path home = Files.createTempDirectory("mainstay-it-amqp");
-            ThreeNodeCluster cluster = new ThreeNodeCluster(home);
+            TestCluster<NodeProcess> cluster = TestCluster.threeVoters(home);
             return new BrokerFixture(
                     "127.0.0.1",
                     cluster.nodes().stream().map(NodeProcess::amqpPort).toList(),

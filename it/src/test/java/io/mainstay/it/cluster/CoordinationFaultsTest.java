@@ -64,7 +64,7 @@ class CoordinationFaultsTest {
         ZnodeRegisterClient.SharedState shared = new ZnodeRegisterClient.SharedState();
         List<ZnodeRegisterClient> clients = new ArrayList<>();
         List<LockingClient> lockers = new ArrayList<>();
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             for (int i = 0; i < cluster.nodes().size(); i++) {
                 clients.add(new ZnodeRegisterClient(addresses(cluster, i), "client" + i, shared));
                 lockers.add(new LockingClient(adminUrls(cluster, i), store));
@@ -127,21 +127,21 @@ class CoordinationFaultsTest {
                 FAULTS, store.handovers(), store.rejected(), shared.operations.get(), seed);
     }
 
-    private static String addresses(ThreeNodeCluster cluster, int first) {
+    private static String addresses(TestCluster<NodeProcess> cluster, int first) {
         List<String> all = new ArrayList<>();
         cluster.nodes().forEach(node -> all.add("127.0.0.1:" + node.zooKeeperPort()));
         Collections.rotate(all, first);
         return String.join(",", all);
     }
 
-    private static List<URI> adminUrls(ThreeNodeCluster cluster, int first) {
+    private static List<URI> adminUrls(TestCluster<NodeProcess> cluster, int first) {
         List<URI> all = new ArrayList<>();
         cluster.nodes().forEach(node -> all.add(URI.create(node.httpUrl())));
         Collections.rotate(all, first);
         return all;
     }
 
-    private static int leader(ThreeNodeCluster cluster) {
+    private static int leader(TestCluster<NodeProcess> cluster) {
         return Conditions.awaitValue(
                 "a leader of the tree",
                 TIMEOUT,

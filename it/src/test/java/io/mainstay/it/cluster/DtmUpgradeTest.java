@@ -31,8 +31,8 @@ class DtmUpgradeTest {
     void aDelayThatFormatLevel4CannotStoreIsRejected() throws Exception {
         String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(
                         released, directory.resolve("cluster"), hosts, "cluster.replicas=true")) {
             NodeProcess node = cluster.nodes().getFirst();
             assertThat(node.terminate()).isTrue();

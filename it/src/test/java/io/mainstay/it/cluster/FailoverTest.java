@@ -25,7 +25,8 @@ class FailoverTest {
 
     @Test
     void nothingAcknowledgedIsLost() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
+        try (TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory.resolve("cluster"));
                 Workload sagas = new SagaWorkload(cluster.nodes());
                 Workload seata = new SeataWorkload(directory, cluster.nodes());
                 NacosWorkload nacos =
@@ -51,7 +52,7 @@ class FailoverTest {
                         Workload.DEADLINE,
                         () -> registry.registered().size() >= nodes.size());
                 redis.awaitProgress();
-                NodeProcess leader = cluster.leader(queue.name);
+                NodeProcess leader = cluster.queueLeader(queue.name);
                 NodeProcess other = nodes.get((nodes.indexOf(leader) + 1) % nodes.size());
                 queue.moveAwayFrom(leader.amqpPort(), other.amqpPort());
 

@@ -59,12 +59,12 @@ class FiveNodesTest {
 
     @Test
     void clusterSurvivesTheLossOfTwoNodes() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
-            NodeProcess four = cluster.join("four");
-            NodeProcess five = cluster.join("five", "cluster.replicas=false");
+            NodeProcess four = cluster.joinAs("four");
+            NodeProcess five = cluster.joinAs("five", "cluster.replicas=false");
             cluster.awaitBalanced();
             awaitStatus(one, "or two if one of them has no data replicas.");
             try (RollingDeploymentLoad load =

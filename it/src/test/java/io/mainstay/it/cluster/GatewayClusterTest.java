@@ -73,7 +73,7 @@ class GatewayClusterTest {
                     exchange.close();
                 });
         service.start();
-        try (ThreeNodeCluster three = new ThreeNodeCluster(directory, "gateway.port=0");
+        try (TestCluster<NodeProcess> three = TestCluster.threeVoters(directory, "gateway.port=0");
                 HttpClient client = HttpClient.newHttpClient()) {
             NodeProcess first = three.nodes().getFirst();
             NodeProcess last = three.nodes().getLast();

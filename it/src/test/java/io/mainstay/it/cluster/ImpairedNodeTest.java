@@ -53,8 +53,8 @@ class ImpairedNodeTest {
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
         try (disk;
-                ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -90,7 +90,7 @@ class ImpairedNodeTest {
     }
 
     /// A starved machine causes legitimate timeouts, and warnings outside the kernel.
-    private static void assertBootstrapLogs(ThreeNodeCluster cluster) {
+    private static void assertBootstrapLogs(TestCluster<NodeProcess> cluster) {
         for (NodeProcess node : cluster.nodes()) {
             assertThat(node.process().log().lines())
                     .filteredOn(line -> line.matches(".*(WARN|ERROR).*mainstay\\.kernel\\..*"))
@@ -102,7 +102,7 @@ class ImpairedNodeTest {
                 .doesNotContainPattern("node \\d is (now|no longer) a voter");
     }
 
-    private static void assertDelayedMessagesAreCountedEverywhere(ThreeNodeCluster cluster)
+    private static void assertDelayedMessagesAreCountedEverywhere(TestCluster<NodeProcess> cluster)
             throws Exception {
         try (Connection connection = connect(cluster.nodes().getFirst());
                 Channel channel = connection.createChannel()) {
@@ -148,8 +148,8 @@ class ImpairedNodeTest {
         List<TestHost> hosts = List.of(first.host(), second.host(), TestHost.local());
         try (first;
                 second;
-                ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
             // Left to die with the node, because closing a blocked connection would hang.
@@ -181,8 +181,8 @@ class ImpairedNodeTest {
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
         try (disk;
-                ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             try (Jedis redis = new Jedis(one.address(), one.redisPort(), 60_000)) {
@@ -266,7 +266,7 @@ class ImpairedNodeTest {
 
     @Test
     void slowNodeHandsOver() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -306,8 +306,8 @@ class ImpairedNodeTest {
                         List.of("-Xmx160m", "-Xmn80m", "-XX:MaxTenuringThreshold=0"),
                         "127.0.0.1",
                         "127.0.0.1:" + ReservedPorts.reserve());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(
                         directory, List.of(small, TestHost.local(), TestHost.local()))) {
             NodeProcess two = cluster.nodes().get(1);
 

@@ -48,8 +48,8 @@ class IsolatedNodeTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void instancesOnAnIsolatedNodeSurviveThePartition() throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
-                ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(
                                 directory, network.hosts(), "registry.cut-off-ms=1000")) {
             List<NodeProcess> nodes = cluster.nodes();
             NodeProcess alone = nodes.getLast();

@@ -42,7 +42,7 @@ class LostMachineTest {
 
     @Test
     void lostMachineIsReplacedAndRemovedNodeCannotRejoin() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             try (RollingDeploymentLoad load =
@@ -54,7 +54,7 @@ class LostMachineTest {
                         runCli(one, "cluster", "replace", "three", "--yes", "--no-wait");
                 assertThat(replaced.exitCode()).as(replaced.toString()).isZero();
                 assertThat(replaced.out()).contains("--join");
-                NodeProcess four = cluster.join("four");
+                NodeProcess four = cluster.joinAs("four");
                 cluster.awaitRemoved("three");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
@@ -67,7 +67,7 @@ class LostMachineTest {
                 assertThat(two.process().log()).contains("was removed from its cluster");
                 assertThatThrownBy(two::restart).hasMessageContaining("--discard");
 
-                NodeProcess again = cluster.join("two", "--discard");
+                NodeProcess again = cluster.joinAs("two", "--discard");
                 cluster.awaitVoters();
                 List<String> registered = load.registered();
                 assertThat(registered).hasSizeGreaterThan(5);

@@ -58,7 +58,7 @@ class MajorityLostTest {
 
     @Test
     void survivorContinuesAloneAndAClusterBackupRestoresToOneNode() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);

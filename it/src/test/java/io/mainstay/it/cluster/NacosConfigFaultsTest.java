@@ -25,7 +25,8 @@ class NacosConfigFaultsTest {
     @Test
     void listenersFollowEveryFailover(@TempDir Path directory) throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
-                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts())) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, network.hosts())) {
             List<NodeProcess> nodes = cluster.nodes();
             try (NacosWorkload load =
                     new NacosWorkload(nodes, List.of(NacosClientVersion.values()))) {
@@ -65,7 +66,7 @@ class NacosConfigFaultsTest {
     }
 
     private static void restartAfterFailover(
-            ThreeNodeCluster cluster, NodeProcess node, NacosWorkload load) {
+            TestCluster<NodeProcess> cluster, NodeProcess node, NacosWorkload load) {
         load.awaitProgress();
         load.awaitListeners();
         node.restart();

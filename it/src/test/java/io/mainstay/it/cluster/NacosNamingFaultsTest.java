@@ -47,8 +47,8 @@ class NacosNamingFaultsTest {
     @Test
     void subscribersKeepEveryLiveInstance(@TempDir Path directory) throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
-                ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(
                                 directory, network.hosts(), "registry.protection.enabled=false")) {
             List<NodeProcess> nodes = cluster.nodes();
             List<NamingApi> apis =

@@ -3,6 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.HeadlessBrowser;
+import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,7 +39,7 @@ class NodesPageTest {
     @Test
     void nodesAreDrainedBalancedReplacedAndRemoved() throws Exception {
         try (HeadlessBrowser browser = HeadlessBrowser.open();
-                ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+                TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             browser.navigate(cluster.nodes().getFirst().httpUrl());
             browser.click("Nodes");
             browser.awaitText(".verdict", "Any one node may be lost.");

@@ -91,11 +91,11 @@ class PerfTestFaultsTest {
 
     @Test
     void perfTestContinuesThroughLeaderFaults() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory);
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory);
                 JavaProcess load = launch(cluster.nodes())) {
             awaitProgress(load);
             for (int fault = 0; fault < FAULTS; fault++) {
-                NodeProcess leader = cluster.leader("load");
+                NodeProcess leader = cluster.queueLeader("load");
                 if (fault % 2 == 0) {
                     leader.kill();
                     awaitProgress(load);

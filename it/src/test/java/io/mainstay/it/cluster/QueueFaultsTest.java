@@ -76,7 +76,7 @@ class QueueFaultsTest {
         RecoveringApplication application = null;
         PikaClient pika = null;
         NodeProcess pikaAvoids = null;
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             List<NodeProcess> nodes = cluster.nodes();
             int[] ports = nodes.stream().mapToInt(NodeProcess::amqpPort).toArray();
             for (int i = 0; i < QUEUES; i++) {
@@ -88,7 +88,7 @@ class QueueFaultsTest {
             await(100);
             for (int fault = 0; effective() < FAULTS || confirmed() < MIN_CONFIRMED; fault++) {
                 // Different nodes lead the queues, so rotate through the queues.
-                NodeProcess leader = cluster.leader(queues.get(fault % QUEUES).name);
+                NodeProcess leader = cluster.queueLeader(queues.get(fault % QUEUES).name);
                 int next = (nodes.indexOf(leader) + 1) % nodes.size();
                 for (CheckedQueue queue : queues) {
                     queue.moveAwayFrom(leader.amqpPort(), ports[next]);

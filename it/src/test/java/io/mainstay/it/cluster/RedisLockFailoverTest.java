@@ -49,7 +49,8 @@ class RedisLockFailoverTest {
     @Test
     void mainstayGrantsTheLockOnce() throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
-                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts())) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, network.hosts())) {
             List<NodeProcess> nodes = cluster.nodes();
             assertThat(call(nodes.getFirst(), "SET earlier alice NX")).isEqualTo("OK");
             cluster.awaitHealth();

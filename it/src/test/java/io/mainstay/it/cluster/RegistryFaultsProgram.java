@@ -33,11 +33,11 @@ final class RegistryFaultsProgram {
     /// The longest time that a healthy instance may be missing from a node's responses.
     private static final Duration RECONNECT = Duration.ofSeconds(10);
 
-    private final ThreeNodeCluster cluster;
+    private final TestCluster<NodeProcess> cluster;
     private final List<HealthyRegistryClient> residents = new ArrayList<>();
     private final List<RegistryPoller> watched = new ArrayList<>();
 
-    private RegistryFaultsProgram(ThreeNodeCluster cluster) {
+    private RegistryFaultsProgram(TestCluster<NodeProcess> cluster) {
         this.cluster = cluster;
     }
 
@@ -70,7 +70,8 @@ final class RegistryFaultsProgram {
         Map<ClusterFault, Integer> counts = new EnumMap<>(ClusterFault.class);
         long longestMs = 0;
         try (network;
-                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts());
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, network.hosts());
                 NewInstanceLoad newcomers = new NewInstanceLoad(cluster.nodes())) {
             RegistryFaultsProgram test = new RegistryFaultsProgram(cluster);
             try {

@@ -35,7 +35,10 @@ class RollingUpgradeTest {
 
     /// Moves the applications to another node first, as an operator would.
     static void replace(
-            ThreeNodeCluster cluster, CheckedQueue queue, NodeProcess node, String classpath)
+            TestCluster<NodeProcess> cluster,
+            CheckedQueue queue,
+            NodeProcess node,
+            String classpath)
             throws Exception {
         List<NodeProcess> nodes = cluster.nodes();
         NodeProcess next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
@@ -62,8 +65,8 @@ class RollingUpgradeTest {
     }
 
     private void roll(String earlier, String later, FinalCheck last) throws Exception {
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(
                         earlier,
                         directory,
                         List.of(TestHost.local(), TestHost.local(), TestHost.local()),

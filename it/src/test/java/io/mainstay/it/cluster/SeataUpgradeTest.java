@@ -30,8 +30,8 @@ class SeataUpgradeTest {
     void transactionsAndSagasEndInEveryStageOfAnUpgrade() throws Exception {
         String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(
                                 released,
                                 directory.resolve("cluster"),
                                 hosts,
@@ -77,7 +77,7 @@ class SeataUpgradeTest {
         }
     }
 
-    private static void upgrade(ThreeNodeCluster cluster, NodeProcess node) {
+    private static void upgrade(TestCluster<NodeProcess> cluster, NodeProcess node) {
         assertThat(node.terminate()).isTrue();
         node.restart(JavaProcess.sameClasspath());
         cluster.awaitVoters();

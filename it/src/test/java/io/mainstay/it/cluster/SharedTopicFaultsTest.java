@@ -38,7 +38,7 @@ class SharedTopicFaultsTest {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void recordsSettledByAShareGroupStaySettledAfterSigkill() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory)) {
             Set<String> all = prepare(cluster);
             try (ShareWorker worker = new ShareWorker(client(cluster), "work")) {
                 for (NodeProcess node : cluster.nodes()) {
@@ -57,7 +57,7 @@ class SharedTopicFaultsTest {
         }
     }
 
-    private static Map<String, Object> client(ThreeNodeCluster cluster) {
+    private static Map<String, Object> client(TestCluster<NodeProcess> cluster) {
         Map<String, Object> settings = new HashMap<>();
         settings.put(
                 "bootstrap.servers",
@@ -70,7 +70,7 @@ class SharedTopicFaultsTest {
         return settings;
     }
 
-    private static Set<String> prepare(ThreeNodeCluster cluster) throws Exception {
+    private static Set<String> prepare(TestCluster<NodeProcess> cluster) throws Exception {
         Set<String> all = new HashSet<>();
         try (Admin admin = Admin.create(client(cluster));
                 KafkaProducer<String, String> producer = new KafkaProducer<>(client(cluster))) {

@@ -55,7 +55,7 @@ class SpringAmqpFaultsTest {
     @Test
     void everyOrderIsPaidOnceThroughKillsOfTheLeader() throws Exception {
         Set<String> expected = new TreeSet<>();
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory);
+        try (TestCluster<NodeProcess> cluster = TestCluster.threeVoters(directory);
                 SpringProgram payment = launch(cluster.nodes(), "payment", "payment")) {
             payment.awaitReady();
             for (int kill = 1; kill <= KILLS; kill++) {
@@ -68,7 +68,7 @@ class SpringAmqpFaultsTest {
                                 "--orders.name=" + name,
                                 "--orders.count=" + COUNT)) {
                     order.await("orders", () -> confirmed(order) > 0);
-                    NodeProcess leader = cluster.leader("payment");
+                    NodeProcess leader = cluster.queueLeader("payment");
                     leader.kill();
                     assertThat(confirmed(order)).as("in the middle").isLessThan(COUNT);
                     order.awaitExit();

@@ -46,7 +46,8 @@ class StarvedFailoverTest {
     @Test
     void confirmsResumeAfterAKillAndAPartition() throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
-                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts())) {
+                TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory, network.hosts())) {
             List<NodeProcess> nodes = cluster.nodes();
             NodeProcess victim = nodes.getFirst();
             for (int i = 0; i < QUEUES; i++) {
@@ -79,12 +80,12 @@ class StarvedFailoverTest {
     }
 
     /// Starts the load once the node leads a queue.
-    private void awaitLeading(ThreeNodeCluster cluster, NodeProcess node) {
+    private void awaitLeading(TestCluster<NodeProcess> cluster, NodeProcess node) {
         cluster.awaitHealth();
         Conditions.await(
                 "a queue that the first node leads",
                 TIMEOUT,
-                () -> queues.stream().anyMatch(queue -> cluster.leader(queue.name) == node));
+                () -> queues.stream().anyMatch(queue -> cluster.queueLeader(queue.name) == node));
         for (int i = 0; i < HOGS_PER_CORE * Runtime.getRuntime().availableProcessors(); i++) {
             hogs.add(Thread.ofPlatform().daemon().start(StarvedFailoverTest::spin));
         }

@@ -113,7 +113,7 @@ class TeamsClusterTest {
         String released = Release.V0_2_0.classpath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         nodes =
-                open(new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true"))
+                open(TestCluster.threeVoters(released, directory, hosts, "cluster.replicas=true"))
                         .nodes();
         FakeBranchService service = open(new FakeBranchService());
         upgradeWithViewer();

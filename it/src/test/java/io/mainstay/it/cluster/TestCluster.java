@@ -10,43 +10,62 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
+import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
-/// A cluster of any size that grows by joins. Node `n1` has the raft id 1, and so on.
+/// A cluster of any size, formed as an operator would: one node starts and the others join it. Node
+/// `n1` has the raft id 1, and so on; [#threeVoters] uses [other names][#THREE_NAMES].
 public final class TestCluster<N extends TestNode> implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    private static final Pattern VOTERS = Pattern.compile("\"voters\"\\s*:\\s*\\[([^\\]]*)\\]");
+
+    /// The names and directories of the nodes of [#threeVoters].
+    public static final List<String> THREE_NAMES = List.of("one", "two", "three");
+
     private final Path home;
-    private final BiFunction<Path, String[], N> starter;
+    private final Starter<N> starter;
     private final List<String> settings;
     private final List<N> nodes = new CopyOnWriteArrayList<>();
+    private final List<String> names = new CopyOnWriteArrayList<>();
     private final List<String> peerAddresses = new ArrayList<>();
     private final Set<N> closed = ConcurrentHashMap.newKeySet();
+
+    private interface Starter<N> {
+        N start(TestHost host, Path directory, String[] settings);
+    }
+
+    private TestCluster(Path home, Starter<N> starter, String... settings) {
+        this.home = home;
+        this.starter = starter;
+        this.settings = List.of(settings);
+    }
 
     /// @param starter starts a node in a directory, with `key=value` settings
     TestCluster(Path home, int size, BiFunction<Path, String[], N> starter, String... settings)
             throws Exception {
-        this.home = home;
-        this.starter = starter;
-        this.settings = List.of(settings);
+        this(home, (_, directory, all) -> starter.apply(directory, all), settings);
         try {
             growTo(size);
         } catch (Exception | AssertionError e) {
@@ -79,6 +98,64 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
                 settings);
     }
 
+    /// Starts three processes, and returns when each is a voter in every replicated raft group.
+    ///
+    /// @param settings `key=value` settings for every node
+    public static TestCluster<NodeProcess> threeVoters(Path home, String... settings)
+            throws Exception {
+        return threeVoters(
+                home, List.of(TestHost.local(), TestHost.local(), TestHost.local()), settings);
+    }
+
+    /// Starts each node on its own host.
+    static TestCluster<NodeProcess> threeVoters(Path home, List<TestHost> hosts, String... settings)
+            throws Exception {
+        return threeVoters(JavaProcess.sameClasspath(), home, hosts, settings);
+    }
+
+    /// @param classpath the class path of the program that the nodes run
+    static TestCluster<NodeProcess> threeVoters(
+            String classpath, Path home, List<TestHost> hosts, String... settings)
+            throws Exception {
+        return threeVoters(classpath, home, hosts, _ -> List.of(), settings);
+    }
+
+    /// @param ownSettings returns further settings for the node with an index
+    public static TestCluster<NodeProcess> threeVoters(
+            String classpath,
+            Path home,
+            List<TestHost> hosts,
+            IntFunction<List<String>> ownSettings,
+            String... settings)
+            throws Exception {
+        Starter<NodeProcess> starter =
+                (host, directory, all) -> startProcess(classpath, host, directory, all);
+        TestCluster<NodeProcess> cluster = new TestCluster<>(home, starter, settings);
+        try {
+            for (int i = 0; i < THREE_NAMES.size(); i++) {
+                cluster.start(THREE_NAMES.get(i), hosts.get(i), ownSettings.apply(i));
+            }
+            cluster.awaitVoters();
+            return cluster;
+        } catch (Exception | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static NodeProcess startProcess(
+            String classpath, TestHost host, Path directory, String[] settings) {
+        String[] all = Arrays.copyOf(settings, settings.length + 1);
+        all[settings.length] = "bind=" + host.address();
+        if (classpath.equals(JavaProcess.sameClasspath())) {
+            return NodeProcess.start(host.java(), host.flags(), directory, all);
+        }
+        // The current build gets the quick-start flag automatically.
+        List<String> flags = new ArrayList<>(host.flags());
+        flags.add(NodeProcess.C1_ONLY_FLAG);
+        return NodeProcess.start(host.java(), flags, classpath, directory, all);
+    }
+
     public void growTo(int size) throws IOException, InterruptedException {
         while (nodes.size() < size) {
             join();
@@ -87,11 +164,19 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
 
     /// Starts one more node. With `cluster.replicas=false` it never hosts a data group.
     public N join(String... more) throws IOException, InterruptedException {
-        String name = "n" + (nodes.size() + 1);
-        String address = "127.0.0.1:" + ReservedPorts.reserve();
+        return joinAs("n" + (nodes.size() + 1), more);
+    }
+
+    /// Like [#join], with the name of the node and its directory.
+    N joinAs(String name, String... more) throws IOException, InterruptedException {
+        return start(name, TestHost.local(), List.of(more));
+    }
+
+    private N start(String name, TestHost host, List<String> more)
+            throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(settings);
-        all.addAll(List.of(more));
-        all.addAll(List.of("node.id=" + name, "cluster.address=" + address));
+        all.addAll(more);
+        all.addAll(List.of("node.id=" + name, "cluster.address=" + host.peerAddress()));
         if (!nodes.isEmpty()) {
             N inviter = running().getFirst();
             all.addAll(
@@ -99,8 +184,9 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
                             JoinSettings.request(
                                     inviter, peerAddresses.get(nodes.indexOf(inviter)))));
         }
-        nodes.add(starter.apply(home.resolve(name), all.toArray(String[]::new)));
-        peerAddresses.add(address);
+        nodes.add(starter.start(host, home.resolve(name), all.toArray(String[]::new)));
+        names.add(name);
+        peerAddresses.add(host.peerAddress());
         return nodes.getLast();
     }
 
@@ -222,15 +308,91 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
                                 && !Boolean.FALSE.equals(CliJson.member(status, "balanced")));
     }
 
+    /// Waits until all nodes are up and have caught up. Unlike [#awaitBalanced], it tolerates running
+    /// nodes that do not respond.
+    public void awaitHealth() {
+        awaitStatus(
+                "a cluster of which any node may be lost",
+                () -> getFromAnyNode("/api/v1/cluster"),
+                status -> "HEALTHY".equals(CliJson.member(status, "state")));
+    }
+
+    /// Waits until every replicated raft group has three voters.
+    void awaitVoters() {
+        // The registry's eight raft groups and the meta group, plus eight data groups.
+        int groups = settings.contains("cluster.replicas=false") ? 9 : 17;
+        Conditions.await(
+                "three voters everywhere",
+                TIMEOUT,
+                () ->
+                        VOTERS.matcher(TestHttp.get(apiUrl()).body())
+                                        .results()
+                                        .filter(voters -> voters.group(1).split(",").length == 3)
+                                        .count()
+                                >= groups);
+    }
+
+    /// Waits until the named node is no longer a member.
+    void awaitRemoved(String name) {
+        awaitStatus(
+                "the end of " + name,
+                status ->
+                        CliJson.list(status, "nodes").stream()
+                                .noneMatch(node -> name.equals(CliJson.member(node, "name"))));
+    }
+
+    /// Returns the node that leads a durable queue.
+    N queueLeader(String queue) {
+        return Conditions.awaitValue(
+                "the leader of " + queue,
+                TIMEOUT,
+                () -> {
+                    Object leader =
+                            CliJson.member(
+                                    getFromAnyNode("/api/v1/messaging/queues/" + queue), "leader");
+                    int index = names.lastIndexOf(leader);
+                    return index < 0 ? null : nodes.get(index);
+                });
+    }
+
+    /// Returns the JSON from the first node that responds with 200.
+    private Object getFromAnyNode(String path) throws IOException, InterruptedException {
+        for (N node : running()) {
+            try {
+                TestHttp.Response response = TestHttp.get(node.httpUrl() + path);
+                if (response.status() == 200) {
+                    return CliJson.parse(response.body());
+                }
+            } catch (IOException unreachable) {
+                // Try the next node.
+            }
+        }
+        throw new IOException("No node responded to " + path);
+    }
+
+    /// Returns the comma-separated Eureka URLs of all nodes, starting with the one at an index.
+    String eurekaUrls(int first) {
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            urls.add(nodes.get((first + i) % nodes.size()).eurekaUrl());
+        }
+        return String.join(",", urls);
+    }
+
     /// Returns the first [status][#status] that meets the condition.
     public Object awaitStatus(String description, Predicate<Object> condition) {
+        return awaitStatus(description, this::status, condition);
+    }
+
+    private static Object awaitStatus(
+            String description, Callable<Object> source, Predicate<Object> condition) {
         AtomicReference<Object> last = new AtomicReference<>();
         try {
             Conditions.await(
                     description,
                     TIMEOUT,
                     () -> {
-                        last.set(status());
+                        last.set(source.call());
                         return condition.test(last.get());
                     });
             return last.get();

@@ -439,8 +439,8 @@ class UpgradeFromReleaseTest {
         boolean raisesFormat = release.formatLevel() < FormatLevel.NEWEST;
         String present = JavaProcess.sameClasspath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true")) {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(released, directory, hosts, "cluster.replicas=true")) {
             List<NodeProcess> nodes = cluster.nodes();
             try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes);
                     CheckedQueue queue =
@@ -495,7 +495,7 @@ class UpgradeFromReleaseTest {
     }
 
     private static void restart(
-            ThreeNodeCluster cluster,
+            TestCluster<NodeProcess> cluster,
             CheckedQueue queue,
             List<Workload> workloads,
             int node,

@@ -1,5 +1,5 @@
 /// Fault-injection tests of clusters, with each node in its own process and with stock clients.
-/// Start with [ThreeNodeCluster].
+/// Start with [TestCluster].
 @NullMarked
 package io.mainstay.it.cluster;
 

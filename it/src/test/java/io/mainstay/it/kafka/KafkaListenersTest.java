@@ -3,7 +3,7 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.NodeProcess;
@@ -120,8 +120,8 @@ class KafkaListenersTest {
 
     @Test
     void aClientGetsTheSameListenerOfEveryNode() throws Exception {
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(
                         directory,
                         "kafka.listeners=PLAINTEXT://:0",
                         "kafka.advertised-listeners=PLAINTEXT://localhost")) {

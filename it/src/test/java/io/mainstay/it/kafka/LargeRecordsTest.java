@@ -3,7 +3,7 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
@@ -243,8 +243,9 @@ class LargeRecordsTest {
     /// The node that was down catches up from a snapshot, and then has to serve the records.
     @Test
     void everyReplicaServesLargeRecordsAfterFailovers() throws Exception {
-        try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(directory.resolve("cluster"), "journal.segment-bytes=16MiB")) {
+        try (TestCluster<NodeProcess> cluster =
+                TestCluster.threeVoters(
+                        directory.resolve("cluster"), "journal.segment-bytes=16MiB")) {
             List<NodeProcess> nodes = cluster.nodes();
             create(nodes.getFirst(), "replicated", Map.of("max.message.bytes", UNLIMITED));
             List<RecordDigest> sent = new ArrayList<>();

@@ -8,7 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -69,8 +69,8 @@ class RemoteDeliveryMemoryTest {
                                                 host.address(),
                                                 host.peerAddress()))
                         .toList();
-        try (ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(
+        try (TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(
                                 JavaProcess.sameClasspath(), home, hosts, _ -> List.of());
                 Connection connection = connect(cluster.nodes().getFirst())) {
             NodeProcess node = cluster.nodes().getFirst();

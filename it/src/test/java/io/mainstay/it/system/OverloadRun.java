@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.memory.PoolBalancer;
 import io.mainstay.common.memory.StoreKind;
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.memory.FullStores;
 import io.mainstay.it.memory.Stall;
 import io.mainstay.it.memory.StalledClients;
@@ -70,7 +70,7 @@ final class OverloadRun implements AutoCloseable {
                                                     host.peerAddress()))
                             .toList();
             nodes.addAll(
-                    new ThreeNodeCluster(
+                    TestCluster.threeVoters(
                                     JavaProcess.sameClasspath(),
                                     directory,
                                     hosts,

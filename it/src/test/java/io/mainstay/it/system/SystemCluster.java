@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.FakeClock;
 import io.mainstay.it.cluster.SmallDisk;
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.system.load.ExtraPorts;
 import io.mainstay.it.system.load.LoadContext;
 import io.mainstay.it.system.load.NodeCondition;
@@ -47,7 +47,7 @@ final class SystemCluster implements AutoCloseable {
     final int diskNode;
 
     final LoadContext context;
-    private final ThreeNodeCluster cluster;
+    private final TestCluster<NodeProcess> cluster;
 
     /// The clock of the node after [#diskNode].
     final FakeClock clock;
@@ -57,7 +57,7 @@ final class SystemCluster implements AutoCloseable {
         clock = new FakeClock(directory.resolve("clock"));
         this.diskNode = diskNode;
         network = new ProxiedNetwork(SIZE, directory);
-        disk = new SmallDisk(directory.resolve(ThreeNodeCluster.NAMES.get(diskNode)), DISK_MIB);
+        disk = new SmallDisk(directory.resolve(TestCluster.THREE_NAMES.get(diskNode)), DISK_MIB);
         List<TestHost> hosts = new ArrayList<>(network.hosts());
         hosts.set(diskNode, disk.attachTo(hosts.get(diskNode)));
         if (stepsClock) {
@@ -73,7 +73,7 @@ final class SystemCluster implements AutoCloseable {
         hosts.replaceAll(SystemCluster::withHeap);
         List<ExtraPorts> ports = Stream.generate(ExtraPorts::reserve).limit(SIZE).toList();
         cluster =
-                new ThreeNodeCluster(
+                TestCluster.threeVoters(
                         JavaProcess.sameClasspath(),
                         directory,
                         hosts,

@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.cluster.ThreeNodeCluster;
+import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -30,7 +30,8 @@ class SeataFaultsTest {
 
     @Test
     void aClusterLosesNoBranchAndRecoversTheSagaOfACrashedApplication() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
+        try (TestCluster<NodeProcess> cluster =
+                        TestCluster.threeVoters(directory.resolve("cluster"));
                 SeataFixture seata = new SeataFixture(directory, false)) {
             NodeProcess node = cluster.nodes().getFirst();
             String addresses =
