@@ -1,6 +1,5 @@
 package io.mainstay.transactions.service;
 
-
 import io.mainstay.common.codec.Codec;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.server.golden.GoldenFormat;

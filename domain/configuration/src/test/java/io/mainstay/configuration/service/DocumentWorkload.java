@@ -1,6 +1,5 @@
 package io.mainstay.configuration.service;
 
-
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.common.NamespaceQuota;

@@ -1,6 +1,5 @@
 package io.mainstay.topics.coordinator;
 
-
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;

@@ -1,6 +1,5 @@
 package io.mainstay.transactions.job.state;
 
-
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.JobScheduler;

@@ -1,6 +1,5 @@
 package io.mainstay.transactions.topic.state;
 
-
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
