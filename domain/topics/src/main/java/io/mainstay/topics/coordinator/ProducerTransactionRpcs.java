@@ -5,7 +5,6 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.Query;
-import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ProducerTransactions.State;

@@ -6,7 +6,6 @@ import io.mainstay.common.codec.CodedBy;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 
 import java.util.List;
