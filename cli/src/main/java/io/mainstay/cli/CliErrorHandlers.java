@@ -11,8 +11,9 @@ public final class CliErrorHandlers {
 
     private CliErrorHandlers() {}
 
-    /// Installs the handlers and the help layout on `root` and all its subcommands.
+    /// Installs the handlers, the help layout and [ArgumentFiles] on `root` and all its subcommands.
     public static CommandLine install(CommandLine root) {
+        ArgumentFiles.install(root);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setUsageHelpAutoWidth(true);
         root.setHelpFactory(new CliHelp.Factory());

@@ -16,6 +16,19 @@ import java.util.Map;
 /// per top-level command.
 public final class CommandReferencePage {
 
+    private static final String ARGUMENT_FILES =
+            """
+
+            ## Argument files
+
+            `@FILE` after a command's parameters is replaced with the words in that file. Quotes join words, and `#` starts a comment.
+
+                mainstay queue show orders @production.args
+
+            The value of an option, a parameter and everything after `--` are literal: `mainstay publish orders @alice` sends `@alice`.
+            A command with an omitted optional parameter, or with any number of them, takes `@FILE` as that parameter.
+            """;
+
     private static final String INTRODUCTION =
             """
             # Command line
@@ -57,6 +70,7 @@ public final class CommandReferencePage {
             }
         }
         appendCommonOptions(index, root);
+        index.append(ARGUMENT_FILES);
         index.append("\n## Exit codes\n\n| code | meaning |\n|---|---|\n");
         ExitCode.descriptions().forEach((code, meaning) -> appendRow(index, "" + code, meaning));
         pages.put("cli.md", index.toString());
