@@ -75,7 +75,7 @@ class AdminRolePermissionsTest {
         "GET, /openapi.yaml, 403, 200, 200",
         "GET, /session, 403, 200, 200",
         "GET, /registry/services, 403, 200, 200",
-        "GET, /registry/services?namespace=, 400, 400, 400",
+        "GET, /registry/services?namespace=, 403, 400, 400",
         "GET, /registry/services/A, 403, 404, 404",
         "GET, /registry/instances/A/a, 403, 404, 404",
         "GET, /registry/protection, 403, 200, 200",

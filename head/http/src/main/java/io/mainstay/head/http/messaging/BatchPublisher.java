@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingPublish;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 
 import java.util.ArrayList;
@@ -34,12 +35,17 @@ final class BatchPublisher {
         request.readBody(
                 BODY_BYTES,
                 body -> {
+                    BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
                     List<RoutedMessage> all = new ArrayList<>();
                     for (JsonRequestBody item : body.objects("messages", MAX_MESSAGES)) {
+                        if (!guard.authorize(
+                                vhost.name(), Operation.WRITE, item.string("exchange", ""))) {
+                            return;
+                        }
                         all.add(parseAndRoute(vhost, item, all.size()));
                     }
                     body.rejectUnknownFields();
-                    BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+
                     if (!all.stream()
                             .allMatch(
                                     item ->

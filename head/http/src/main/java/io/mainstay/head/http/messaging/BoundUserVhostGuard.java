@@ -109,7 +109,7 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
                 && (!(exchange instanceof String target) || authorizeBinding(vhost, name, target));
     }
 
-    private boolean authorizeBinding(String vhost, String source, String destination) {
+    boolean authorizeBinding(String vhost, String source, String destination) {
         return authorize(vhost, Operation.READ, source)
                 && authorize(vhost, Operation.WRITE, destination);
     }
@@ -119,9 +119,11 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
         return require(!isOperatorPolicy, "change operator policies") && authorizeWholeVhost(vhost);
     }
 
-    private boolean authorizeWholeVhost(String vhost) {
+    boolean authorizeWholeVhost(String vhost) {
         return require(
-                isOpen(vhost) || view.hasFullPermissions(user(), vhost),
+                !request.principal().isBound()
+                        || isOpen(vhost)
+                        || view.hasFullPermissions(user(), vhost),
                 "change virtual host '"
                         + vhost
                         + "' or its policies, which needs '.*' to configure, write and read");

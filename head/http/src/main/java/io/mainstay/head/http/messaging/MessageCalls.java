@@ -154,6 +154,10 @@ final class MessageCalls {
     }
 
     private static void move(AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (!BoundUserVhostGuard.of(request, messaging)
+                .authorize(vhost.name(), Operation.WRITE, "")) {
+            return;
+        }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
                 body -> {
@@ -166,10 +170,7 @@ final class MessageCalls {
                                 "the target is the same as the source queue",
                                 "another queue");
                     }
-                    if (!BoundUserVhostGuard.of(request, messaging)
-                            .authorize(vhost.name(), Operation.WRITE, "")) {
-                        return;
-                    }
+
                     QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
                     QueueView target =
                             source == null
@@ -220,6 +221,10 @@ final class MessageCalls {
                 MAX_PUBLISH_REQUEST_BYTES,
                 body -> {
                     String name = body.string("exchange", "");
+                    if (!BoundUserVhostGuard.of(request, messaging)
+                            .authorize(vhost.name(), Operation.WRITE, name)) {
+                        return;
+                    }
                     ExchangeView exchange = vhost.exchange(name);
                     if (exchange == null || exchange.internal()) {
                         request.respondError(

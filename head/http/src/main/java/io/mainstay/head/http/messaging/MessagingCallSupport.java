@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.RequestClient;
 import io.vertx.core.Context;
@@ -84,10 +85,11 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 permission,
                 response,
                 (request, service) -> {
-                    String name = vhostName(request);
-                    if (!BoundUserVhostGuard.of(request, service).authorizeAccess(name)) {
+                    String requested = request.queryIgnoringErrors("vhost", DEFAULT_VHOST);
+                    if (!BoundUserVhostGuard.of(request, service).authorizeAccess(requested)) {
                         return;
                     }
+                    String name = vhostName(request);
                     VhostView vhost = service.topology().view().vhost(name);
                     if (vhost == null) {
                         request.respondError(
@@ -96,6 +98,16 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                         handler.run(request, service, vhost);
                     }
                 });
+    }
+
+    /// Runs the handler only if the caller may configure the queue or exchange that the path names.
+    static VhostHandler ifConfigurable(VhostHandler handler) {
+        return (request, messaging, vhost) -> {
+            if (BoundUserVhostGuard.of(request, messaging)
+                    .authorize(vhost.name(), Operation.CONFIGURE, request.pathParam(0))) {
+                handler.run(request, messaging, vhost);
+            }
+        };
     }
 
     static String vhostName(AdminRequest request) throws BadRequestException {

@@ -60,13 +60,13 @@ final class QueueCalls {
                         QUEUE,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        QueueCalls::declare),
+                        MessagingCallSupport.ifConfigurable(QueueCalls::declare)),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         QUEUE,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(RemovedMessagesJson.class),
-                        QueueCalls::delete),
+                        MessagingCallSupport.ifConfigurable(QueueCalls::delete)),
                 support.vhostRoute(
                         HttpMethod.POST,
                         QUEUE + "/purge",
@@ -196,10 +196,7 @@ final class QueueCalls {
 
     private static void delete(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        if (!BoundUserVhostGuard.of(request, messaging)
-                .authorize(vhost.name(), Operation.CONFIGURE, request.pathParam(0))) {
-            return;
-        }
+
         boolean ifUnused = request.queryFlag("ifUnused");
         boolean ifEmpty = request.queryFlag("ifEmpty");
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);

@@ -75,15 +75,7 @@ final class TopologyCalls {
                         vhost,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        (request, messaging) ->
-                                request.readBody(
-                                        MessagingCallSupport.BODY_BYTES,
-                                        body -> {
-                                            String description = body.string("description", "");
-                                            String type = body.string("defaultQueueType");
-                                            body.rejectUnknownFields();
-                                            putVhost(request, messaging, description, type);
-                                        })));
+                        TopologyCalls::putVhost));
         routes.add(
                 support.route(
                         HttpMethod.DELETE,
@@ -119,27 +111,7 @@ final class TopologyCalls {
                         exchange,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        (request, messaging, vhostView) ->
-                                request.readBody(
-                                        MessagingCallSupport.BODY_BYTES,
-                                        body -> {
-                                            TopologyChange declare =
-                                                    new TopologyChange.DeclareExchange(
-                                                            vhostView.name(),
-                                                            request.pathParam(0),
-                                                            body.string("type", "direct"),
-                                                            body.booleanValue("durable", true),
-                                                            body.booleanValue("autoDelete", false),
-                                                            body.booleanValue("internal", false),
-                                                            AdminFieldTableJson.fromJson(
-                                                                    body.object("arguments")));
-                                            body.rejectUnknownFields();
-                                            MessagingCallSupport.change(
-                                                    request,
-                                                    messaging,
-                                                    declare,
-                                                    "exchange " + request.pathParam(0));
-                                        })));
+                        MessagingCallSupport.ifConfigurable(TopologyCalls::declareExchange)));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.DELETE,
@@ -192,18 +164,7 @@ final class TopologyCalls {
                         policy,
                         MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
-                        (request, messaging, vhostView) ->
-                                request.readBody(
-                                        MessagingCallSupport.BODY_BYTES,
-                                        body ->
-                                                MessagingCallSupport.change(
-                                                        request,
-                                                        messaging,
-                                                        parsePolicy(
-                                                                vhostView,
-                                                                request.pathParam(0),
-                                                                body),
-                                                        "policy " + request.pathParam(0)))));
+                        TopologyCalls::putPolicy));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.DELETE,
@@ -308,6 +269,26 @@ final class TopologyCalls {
         }
     }
 
+    private static void declareExchange(
+            AdminRequest request, Messaging messaging, VhostView vhost) {
+        String name = request.pathParam(0);
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body -> {
+                    TopologyChange declare =
+                            new TopologyChange.DeclareExchange(
+                                    vhost.name(),
+                                    name,
+                                    body.string("type", "direct"),
+                                    body.booleanValue("durable", true),
+                                    body.booleanValue("autoDelete", false),
+                                    body.booleanValue("internal", false),
+                                    AdminFieldTableJson.fromJson(body.object("arguments")));
+                    body.rejectUnknownFields();
+                    MessagingCallSupport.change(request, messaging, declare, "exchange " + name);
+                });
+    }
+
     private static String notFoundMessage(String kind, AdminRequest request, VhostView vhost) {
         return "%s '%s' not found in virtual host '%s'"
                 .formatted(kind, request.pathParam(0), vhost.name());
@@ -337,6 +318,10 @@ final class TopologyCalls {
             throws BadRequestException {
         String source = body.requiredString("source");
         String destination = body.requiredString("destination");
+        if (!BoundUserVhostGuard.of(request, messaging)
+                .authorizeBinding(vhost.name(), source, destination)) {
+            return;
+        }
         boolean toExchange = body.booleanValue("toExchange", false);
         String key = body.string("routingKey", "");
         var arguments = AdminFieldTableJson.fromJson(body.object("arguments"));
@@ -356,6 +341,21 @@ final class TopologyCalls {
                         .formatted(bind ? "binding" : "unbinding", destination, source, key));
     }
 
+    private static void putPolicy(AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (!BoundUserVhostGuard.of(request, messaging).authorizeWholeVhost(vhost.name())) {
+            return;
+        }
+        String name = request.pathParam(0);
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body ->
+                        MessagingCallSupport.change(
+                                request,
+                                messaging,
+                                parsePolicy(vhost, name, body),
+                                "policy " + name));
+    }
+
     private static TopologyChange parsePolicy(VhostView vhost, String name, JsonRequestBody body)
             throws BadRequestException {
         TopologyChange put =
@@ -369,6 +369,20 @@ final class TopologyCalls {
                         body.booleanValue("operator", false));
         body.rejectUnknownFields();
         return put;
+    }
+
+    private static void putVhost(AdminRequest request, Messaging messaging) {
+        if (!BoundUserVhostGuard.of(request, messaging).authorizeWholeVhost(request.pathParam(0))) {
+            return;
+        }
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body -> {
+                    String description = body.string("description", "");
+                    String type = body.string("defaultQueueType");
+                    body.rejectUnknownFields();
+                    putVhost(request, messaging, description, type);
+                });
     }
 
     /// @param type the default queue type; `null` keeps the current one

@@ -63,8 +63,23 @@ public record AdminPermission(@Nullable Action action, ResourceResolver resource
     }
 
     /// Decides on a request. Responds with 403 and returns false if it is denied.
+    ///
+    /// @throws BadRequestException if the request names no valid resource. Only a caller whose role
+    ///     and namespaces allow the request learns this.
     public boolean authorize(AdminRequest request) throws BadRequestException {
-        return action == null || request.authorize(action, resource.resolve(request));
+        if (action == null) {
+            return true;
+        }
+        try {
+            return request.authorize(action, resource.resolve(request));
+        } catch (BadRequestException invalid) {
+            Resource namespace =
+                    new Resource(ResourceType.NAMESPACE, request.unvalidatedNamespace(), "");
+            if (request.authorize(action, namespace)) {
+                throw invalid;
+            }
+            return false;
+        }
     }
 
     /// Returns the roles that include an action, for error messages.

@@ -21,6 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +109,34 @@ public record AdminRequest(
                     "namespace", "namespace is empty", "the name of a namespace");
         }
         return namespace;
+    }
+
+    /// Returns the selected namespace even if it, or the rest of the query, is invalid.
+    String unvalidatedNamespace() {
+        return queryIgnoringErrors("namespace", principal.home());
+    }
+
+    /// Returns a query parameter even if others cannot be decoded, for an authorization that precedes
+    /// their validation. A value that cannot be decoded is returned as it was sent.
+    public String queryIgnoringErrors(String name, String defaultValue) {
+        try {
+            return query(name, defaultValue);
+        } catch (BadRequestException undecodable) {
+            for (String parameter : String.valueOf(http.query()).split("[&;]", -1)) {
+                if (parameter.startsWith(name + "=")) {
+                    return decodeIfValid(parameter.substring(name.length() + 1));
+                }
+            }
+            return defaultValue;
+        }
+    }
+
+    private static String decodeIfValid(String value) {
+        try {
+            return URLDecoder.decode(value, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notPercentEncoded) {
+            return value;
+        }
     }
 
     /// Asks the [Authorizer]. Responds with 403 and returns false if the request is denied.

@@ -16,6 +16,13 @@ record KafkaAclGuard(AclStore store) {
         return authorize(request, operation, KafkaAcl.TOPIC, topic, verb + " topic");
     }
 
+    /// Requires any of the operations that a topic's PUT may need. Its body decides which ones it does.
+    boolean authorizeAnyTopicChange(AdminRequest request, String verb, String topic) {
+        return isAllowed(request, KafkaAcl.ALTER, KafkaAcl.TOPIC, topic)
+                || isAllowed(request, KafkaAcl.ALTER_CONFIGS, KafkaAcl.TOPIC, topic)
+                || authorizeTopic(request, KafkaAcl.CREATE, verb, topic);
+    }
+
     /// Requires what a Kafka client needs to commit offsets.
     boolean authorizeCommit(AdminRequest request, String group, String topic) {
         return authorize(request, KafkaAcl.READ, KafkaAcl.GROUP, group, "use consumer group")
@@ -28,12 +35,16 @@ record KafkaAclGuard(AclStore store) {
 
     private boolean authorize(
             AdminRequest request, byte operation, byte type, String name, String description) {
-        String user = "User:" + request.principal().name();
-        if (!request.isSubjectToAcls()
-                || store.current().isAllowed(user, request.clientHost(), operation, type, name)) {
+        if (isAllowed(request, operation, type, name)) {
             return true;
         }
         request.denyByAcl(description + " '" + name + "'");
         return false;
+    }
+
+    private boolean isAllowed(AdminRequest request, byte operation, byte type, String name) {
+        String user = "User:" + request.principal().name();
+        return !request.isSubjectToAcls()
+                || store.current().isAllowed(user, request.clientHost(), operation, type, name);
     }
 }

@@ -220,6 +220,12 @@ final class TopicAdminCalls {
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
     private static void put(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
+        String name = request.pathParam(0);
+        KafkaAclGuard acls = new KafkaAclGuard(namespace.acls());
+        boolean creates = request.isCreateOnly() || logs.topics().topic(name) == null;
+        if (!acls.authorizeAnyTopicChange(request, creates ? "create" : "configure", name)) {
+            return;
+        }
         request.readBody(
                 TopicRouteFactory.BODY_BYTES,
                 body -> {
@@ -228,14 +234,8 @@ final class TopicAdminCalls {
                     Map<String, @Nullable String> changes = withResets(settings, body);
                     int factor = body.intValue("replicationFactor", 1, MAX_FACTOR, 0);
                     body.rejectUnknownFields();
-                    String name = request.pathParam(0);
                     TopicView existing = request.isCreateOnly() ? null : logs.topics().topic(name);
-                    if (!authorizePut(
-                            request,
-                            new KafkaAclGuard(namespace.acls()),
-                            existing,
-                            partitions,
-                            changes)) {
+                    if (!authorizePut(request, acls, existing, partitions, changes)) {
                         return;
                     }
                     if (existing != null && factor != 0) {
