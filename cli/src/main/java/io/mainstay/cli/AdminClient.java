@@ -96,6 +96,18 @@ public final class AdminClient {
         return call("GET", path, null);
     }
 
+    /// A response body and its `ETag`, which is null if the node sends none.
+    record Versioned(@Nullable Object body, @Nullable String etag) {}
+
+    Versioned getVersioned(String path) {
+        return exchange("GET", path, null);
+    }
+
+    /// Like [#put], but fails with [ExitCode#CONFLICT] unless the resource has this `ETag`.
+    @Nullable Object putIfMatch(String path, @Nullable Object body, String etag) {
+        return call("PUT", path, body, "If-Match", etag);
+    }
+
     public @Nullable Object put(String path, @Nullable Object body) {
         return call("PUT", path, body);
     }
@@ -135,6 +147,11 @@ public final class AdminClient {
 
     private @Nullable Object call(
             String method, String path, @Nullable Object body, String... headers) {
+        return exchange(method, path, body, headers).body();
+    }
+
+    private Versioned exchange(
+            String method, String path, @Nullable Object body, String... headers) {
         String type = body instanceof byte[] ? "application/octet-stream" : "application/json";
         byte[] bytes =
                 switch (body) {
@@ -151,7 +168,8 @@ public final class AdminClient {
         if (pending.response.status() >= 300) {
             throw toRejection(pending.response.status(), response);
         }
-        return response.isBlank() ? null : CliJson.parse(response);
+        return new Versioned(
+                response.isBlank() ? null : CliJson.parse(response), pending.response.etag());
     }
 
     /// Opens a streamed response body. The caller reads and closes it.

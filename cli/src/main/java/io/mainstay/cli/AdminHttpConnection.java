@@ -172,11 +172,15 @@ final class AdminHttpConnection {
         boolean empty = status < 200 || status == 204 || status == 304;
         AdminResponseBody body = AdminResponseBody.untilClose(this);
         boolean keepAlive = true;
+        String etag = null;
         for (int i = 0; i < MAX_HEADERS; i++) {
             String line = readLine();
             if (line.isEmpty()) {
                 return new HttpResponse(
-                        status, empty ? AdminResponseBody.ofLength(this, 0) : body, keepAlive);
+                        status,
+                        empty ? AdminResponseBody.ofLength(this, 0) : body,
+                        keepAlive,
+                        etag);
             }
             int colon = Math.max(0, line.indexOf(':'));
             String value = line.substring(colon + 1).strip();
@@ -186,6 +190,7 @@ final class AdminHttpConnection {
                                 AdminResponseBody.ofLength(
                                         this, AdminResponseBody.parseLength(value, 10));
                 case "transfer-encoding" -> body = AdminResponseBody.ofChunks(this);
+                case "etag" -> etag = value;
                 case "connection" -> keepAlive = !value.equalsIgnoreCase("close");
                 default -> {}
             }
@@ -232,5 +237,6 @@ final class AdminHttpConnection {
 
     /// @param body must be read to its end before the next request
     /// @param keepAlive whether the connection may carry another request
-    record HttpResponse(int status, AdminResponseBody body, boolean keepAlive) {}
+    record HttpResponse(
+            int status, AdminResponseBody body, boolean keepAlive, @Nullable String etag) {}
 }

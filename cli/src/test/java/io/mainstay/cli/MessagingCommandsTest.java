@@ -102,7 +102,6 @@ class MessagingCommandsTest {
                 "exchange delete e --yes|DELETE exchanges/e?vhost=%2F&ifUnused=false",
                 "binding create e q --key a.#|POST bindings?vhost=%2F {\"source\":\"e\",\"destination\":\"q\",\"toExchange\":false,\"routingKey\":\"a.#\",\"arguments\":{}}",
                 "binding delete e q|POST bindings/remove?vhost=%2F {\"source\":\"e\",\"destination\":\"q\",\"toExchange\":false,\"routingKey\":\"\",\"arguments\":{}}",
-                "vhost create v --description d|PUT vhosts/v {\"description\":\"d\"}",
                 "vhost delete v --yes|DELETE vhosts/v",
                 "policy create p ^q --definition max-length=5|PUT policies/p?vhost=%2F {\"pattern\":\"^q\",\"definition\":{\"max-length\":5},\"applyTo\":\"all\",\"priority\":0,\"operator\":false}",
                 "policy delete p --operator --yes|DELETE policies/p?vhost=%2F&operator=true",

@@ -1,7 +1,9 @@
 package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.Existence;
+import io.mainstay.cli.ConditionalWriter;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 
@@ -14,8 +16,7 @@ import picocli.CommandLine.Command;
 final class CreateCacheEntryCommand extends SetCacheEntryCommand {
 
     @Override
-    protected int run(AdminClient client) {
-        Existence.requireAbsent(() -> client.get(path()), description(), "cache update");
-        return super.run(client);
+    @Nullable Object write(AdminClient client, Object body) {
+        return ConditionalWriter.of(client, path()).create(body, description(), "cache update");
     }
 }

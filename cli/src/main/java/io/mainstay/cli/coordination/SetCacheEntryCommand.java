@@ -54,20 +54,19 @@ class SetCacheEntryCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        printResult(store(client, path(), text, seconds), key + " is set");
+        printResult(requireStored(write(client, body(text, seconds))), key + " is set");
         return ExitCode.OK;
     }
 
-    /// @param value null to cache the key as absent
-    static @Nullable Object store(
-            AdminClient client, String path, @Nullable Object value, int seconds) {
-        long ttlMs = (long) seconds * MILLIS_PER_SECOND;
-        Object response =
-                client.put(
-                        path,
-                        value == null
-                                ? Map.of("ttlMs", ttlMs)
-                                : Map.of("value", value, "ttlMs", ttlMs));
+    @Nullable Object write(AdminClient client, Object body) {
+        return client.put(path(), body);
+    }
+
+    static Object body(String value, int seconds) {
+        return Map.of("value", value, "ttlMs", (long) seconds * MILLIS_PER_SECOND);
+    }
+
+    static @Nullable Object requireStored(@Nullable Object response) {
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
             throw new CliException(
                     ExitCode.FAILED,

@@ -2,6 +2,7 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
 
@@ -40,10 +41,10 @@ final class UpdateCacheEntryCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         String path = GetCacheEntryCommand.path(cache, key);
-        // Fails on a cache miss. The value that was read is never written back, because it may be
-        // invalidated in between.
-        client.get(path);
-        printResult(SetCacheEntryCommand.store(client, path, text, seconds), key + " updated");
+        Object response =
+                ConditionalWriter.inAnyVersion(client, path, () -> client.get(path))
+                        .update(_ -> SetCacheEntryCommand.body(text, seconds));
+        printResult(SetCacheEntryCommand.requireStored(response), key + " updated");
         return ExitCode.OK;
     }
 }

@@ -1,7 +1,8 @@
 package io.mainstay.cli.job;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.Existence;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 
@@ -16,9 +17,7 @@ import picocli.CommandLine.Command;
 final class CreateJobCommand extends SetJobCommand {
 
     @Override
-    protected int run(AdminClient client) {
-        Existence.requireAbsent(
-                () -> ShowJobCommand.find(client, name()), "job " + name(), "job update");
-        return super.run(client);
+    @Nullable Object write(AdminClient client, Object body) {
+        return writer(client, name()).create(body, "job " + name(), "job update");
     }
 }

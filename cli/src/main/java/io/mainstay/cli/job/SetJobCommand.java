@@ -2,8 +2,13 @@ package io.mainstay.cli.job;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.NamespaceOption;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,6 +63,25 @@ class SetJobCommand extends AdminCommand {
         return name;
     }
 
+    @Nullable Object write(AdminClient client, Object body) {
+        return client.put(path(name), body);
+    }
+
+    private static String path(String name) {
+        return "/jobs/" + AdminClient.encodeSegment(name);
+    }
+
+    static ConditionalWriter writer(AdminClient client, String name) {
+        return ConditionalWriter.of(
+                client,
+                path(name),
+                () ->
+                        ListItemFinder.find(
+                                client.get("/jobs"),
+                                "job " + name,
+                                item -> name.equals(CliJson.member(item, "name"))));
+    }
+
     @Override
     protected int run(AdminClient client) {
         Map<String, Object> body = new LinkedHashMap<>();
@@ -65,9 +89,7 @@ class SetJobCommand extends AdminCommand {
         body.put("zone", zone);
         body.put("target", target);
         body.put("payload", payload);
-        printResult(
-                client.put("/jobs/" + AdminClient.encodeSegment(name), body),
-                "job " + name + " is set");
+        printResult(write(client, body), "job " + name + " is set");
         return ExitCode.OK;
     }
 }

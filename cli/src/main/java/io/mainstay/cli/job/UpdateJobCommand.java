@@ -51,15 +51,17 @@ final class UpdateJobCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.USAGE, "nothing to update: specify --when, --url, --zone or --send");
         }
-        Object current = ShowJobCommand.find(client, name);
+        printResult(
+                SetJobCommand.writer(client, name).update(this::merge), "job " + name + " updated");
+        return ExitCode.OK;
+    }
+
+    private Object merge(@Nullable Object current) {
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("schedule", schedule == null ? CliJson.member(current, "schedule") : schedule);
         body.put("zone", zone == null ? CliJson.member(current, "zone") : zone);
         body.put("target", target == null ? CliJson.member(current, "target") : target);
         body.put("payload", payload == null ? CliJson.member(current, "payload") : payload);
-        printResult(
-                client.put("/jobs/" + AdminClient.encodeSegment(name), body),
-                "job " + name + " updated");
-        return ExitCode.OK;
+        return body;
     }
 }

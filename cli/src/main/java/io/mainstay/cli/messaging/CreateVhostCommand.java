@@ -2,7 +2,10 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
+import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /// `mainstay vhost create`
 @Command(
@@ -37,34 +41,40 @@ class CreateVhostCommand extends MessagingAdminCommand {
                     "Type of queues that are declared without one: classic, quorum or stream.")
     private @Nullable String queueType;
 
-    final String name() {
-        return name;
-    }
-
     String outcome() {
         return "created or updated";
     }
 
+    @Nullable Object write(ConditionalWriter writer, ConditionalWriter.Merge merge) {
+        return writer.createOrUpdate(merge);
+    }
+
     @Override
     protected int run(AdminClient client) {
-        Map<String, Object> body = new HashMap<>();
-        body.put("description", description == null ? currentDescription(client) : description);
-        if (queueType != null) {
-            body.put("defaultQueueType", queueType);
-        }
-        Object response = client.put("/messaging/vhosts/" + AdminClient.encodeSegment(name), body);
+        String path = "/messaging/vhosts/" + AdminClient.encodeSegment(name);
+        Object response =
+                write(ConditionalWriter.of(client, path, () -> findInList(client)), this::merge);
         printResult(response, "virtual host " + name + " " + outcome());
         return ExitCode.OK;
     }
 
+    private Object findInList(AdminClient client) {
+        return ListItemFinder.find(
+                client.get("/messaging/vhosts"),
+                "virtual host " + name,
+                item -> name.equals(CliJson.member(item, "name")));
+    }
+
     /// The admin API clears a description that the request omits.
-    private String currentDescription(AdminClient client) {
-        for (Object vhost : CliJson.list(client.get("/messaging/vhosts"), "items")) {
-            if (name.equals(CliJson.member(vhost, "name"))
-                    && CliJson.member(vhost, "description") instanceof String current) {
-                return current;
-            }
+    private Object merge(@Nullable Object current) {
+        Map<String, Object> body = new HashMap<>();
+        body.put(
+                "description",
+                Objects.requireNonNullElse(
+                        UpdateSupport.givenOrCurrent(description, current, "description"), ""));
+        if (queueType != null) {
+            body.put("defaultQueueType", queueType);
         }
-        return "";
+        return body;
     }
 }

@@ -2,8 +2,10 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
-import io.mainstay.cli.Existence;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ListItemFinder;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Parameters;
 
@@ -35,8 +37,16 @@ abstract class LimitTarget {
                                 && limit().equals(CliJson.member(item, "limit")));
     }
 
-    final void requireAbsent(AdminClient client) {
-        Existence.requireAbsent(() -> find(client), description(), ownerField() + " limit update");
+    final @Nullable Object create(AdminClient client, Object body) {
+        return writer(client).create(body, description(), ownerField() + " limit update");
+    }
+
+    final @Nullable Object update(AdminClient client, Object body) {
+        return writer(client).update(_ -> body);
+    }
+
+    private ConditionalWriter writer(AdminClient client) {
+        return ConditionalWriter.inAnyVersion(client, path(), () -> find(client));
     }
 
     final String path() {

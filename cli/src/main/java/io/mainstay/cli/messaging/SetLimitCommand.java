@@ -4,6 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,10 +20,14 @@ abstract class SetLimitCommand extends AdminCommand {
 
     abstract LimitTarget target();
 
+    @Nullable Object write(AdminClient client, Object body) {
+        return client.put(target().path(), body);
+    }
+
     @Override
     protected int run(AdminClient client) {
         LimitTarget target = target();
-        Object response = client.put(target.path(), Map.<String, Object>of("most", max));
+        Object response = write(client, Map.of("most", max));
         printResult(response, target.limit() + " of " + target.name() + " set to " + max);
         return ExitCode.OK;
     }

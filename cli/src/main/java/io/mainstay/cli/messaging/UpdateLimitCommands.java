@@ -2,6 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 
 /// `mainstay user limit update` and `mainstay vhost limit update`
@@ -17,9 +19,8 @@ final class UpdateLimitCommands {
             footer = {"  mainstay user limit update orders-service max-channels 100 --user root"})
     static final class OfUser extends SetLimitCommand.OfUser {
         @Override
-        protected int run(AdminClient client) {
-            target().find(client);
-            return super.run(client);
+        @Nullable Object write(AdminClient client, Object body) {
+            return target().update(client, body);
         }
     }
 
@@ -31,9 +32,8 @@ final class UpdateLimitCommands {
             footer = {"  mainstay vhost limit update shop max-queues 100 --user root"})
     static final class OfVhost extends SetLimitCommand.OfVhost {
         @Override
-        protected int run(AdminClient client) {
-            target().find(client);
-            return super.run(client);
+        @Nullable Object write(AdminClient client, Object body) {
+            return target().update(client, body);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListItemFinder;
 
@@ -51,20 +52,27 @@ final class UpdatePermissionCommand extends MessagingAdminCommand {
             throw new CliException(
                     ExitCode.USAGE, "nothing to update: specify --configure, --write or --read");
         }
-        Object current =
-                ListItemFinder.find(
-                        client.get("/messaging/permissions"),
-                        "permissions of user " + user + " in virtual host " + vhost(),
-                        item ->
-                                user.equals(CliJson.member(item, "user"))
-                                        && vhost().equals(CliJson.member(item, "vhost")));
+        Object response =
+                ConditionalWriter.of(client, path("permissions", user), () -> findInList(client))
+                        .update(this::merge);
+        printResult(response, "permissions of user " + user + " updated");
+        return ExitCode.OK;
+    }
+
+    private Object findInList(AdminClient client) {
+        return ListItemFinder.find(
+                client.get("/messaging/permissions"),
+                "permissions of user " + user + " in virtual host " + vhost(),
+                item ->
+                        user.equals(CliJson.member(item, "user"))
+                                && vhost().equals(CliJson.member(item, "vhost")));
+    }
+
+    private Object merge(@Nullable Object current) {
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("configure", configure == null ? CliJson.member(current, "configure") : configure);
         body.put("write", write == null ? CliJson.member(current, "write") : write);
         body.put("read", read == null ? CliJson.member(current, "read") : read);
-        printResult(
-                client.put(path("permissions", user), body),
-                "permissions of user " + user + " updated");
-        return ExitCode.OK;
+        return body;
     }
 }

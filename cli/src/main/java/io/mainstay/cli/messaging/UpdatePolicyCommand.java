@@ -1,7 +1,10 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
@@ -71,7 +74,24 @@ final class UpdatePolicyCommand extends MessagingAdminCommand {
                 unset,
                 applyTo,
                 priority);
-        Object current = ShowPolicyCommand.find(client.get(path("policies")), name, operator);
+        String path = path("policies", name) + (operator ? "&operator=true" : "");
+        Object response =
+                ConditionalWriter.of(client, path, () -> findInList(client)).update(this::merge);
+        printResult(response, "policy " + name + " updated");
+        return ExitCode.OK;
+    }
+
+    private Object findInList(AdminClient client) {
+        return ListItemFinder.find(
+                client.get(path("policies")),
+                (operator ? "operator policy " : "policy ") + name,
+                item ->
+                        name.equals(CliJson.member(item, "name"))
+                                && Boolean.valueOf(operator)
+                                        .equals(CliJson.member(item, "operator")));
+    }
+
+    private Object merge(@Nullable Object current) {
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("pattern", UpdateSupport.givenOrCurrent(pattern, current, "pattern"));
         body.put(
@@ -80,7 +100,6 @@ final class UpdatePolicyCommand extends MessagingAdminCommand {
         body.put("applyTo", UpdateSupport.givenOrCurrent(applyTo, current, "applyTo"));
         body.put("priority", UpdateSupport.givenOrCurrent(priority, current, "priority"));
         body.put("operator", operator);
-        printResult(client.put(path("policies", name), body), "policy " + name + " updated");
-        return ExitCode.OK;
+        return body;
     }
 }

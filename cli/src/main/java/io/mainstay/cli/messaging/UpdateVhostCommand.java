@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.CliJson;
-import io.mainstay.cli.ListItemFinder;
+import io.mainstay.cli.ConditionalWriter;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 
@@ -16,13 +16,8 @@ import picocli.CommandLine.Command;
 final class UpdateVhostCommand extends CreateVhostCommand {
 
     @Override
-    protected int run(AdminClient client) {
-        // Check that the virtual host exists: the PUT alone would create it.
-        ListItemFinder.find(
-                client.get("/messaging/vhosts"),
-                "virtual host " + name(),
-                item -> name().equals(CliJson.member(item, "name")));
-        return super.run(client);
+    @Nullable Object write(ConditionalWriter writer, ConditionalWriter.Merge merge) {
+        return writer.update(merge);
     }
 
     @Override

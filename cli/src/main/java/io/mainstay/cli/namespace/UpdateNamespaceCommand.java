@@ -3,6 +3,7 @@ package io.mainstay.cli.namespace;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
@@ -31,9 +32,12 @@ final class UpdateNamespaceCommand extends AdminCommand {
             throw new CliException(ExitCode.USAGE, "nothing to update: specify --quota");
         }
         Map<String, Object> body = quotas.body();
-        // Check that the namespace exists: the PUT alone would create it.
-        client.get(NamespaceCli.path(name));
-        printResult(client.put(NamespaceCli.path(name), body), "updated namespace " + name);
+        // The node merges the quotas.
+        String path = NamespaceCli.path(name);
+        Object response =
+                ConditionalWriter.inAnyVersion(client, path, () -> client.get(path))
+                        .update(_ -> body);
+        printResult(response, "updated namespace " + name);
         return ExitCode.OK;
     }
 }

@@ -83,12 +83,16 @@ class RegisterInstanceCommand extends RegistryAdminCommand {
         return "instance " + id + " of " + service;
     }
 
+    @Nullable Object write(AdminClient client, Object body) {
+        return client.put(path(), body);
+    }
+
     @Override
     protected int run(AdminClient client) {
         if (port == null && securePort == null) {
             throw new CliException(ExitCode.USAGE, "--port or --secure-port is required");
         }
-        Object response = client.put(path(), body());
+        Object response = write(client, body());
         printResult(
                 response,
                 "registered %s of %s for %d s: register it again before the lease expires"

@@ -3,6 +3,7 @@ package io.mainstay.cli.registry;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
 
@@ -99,17 +100,19 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
                 metadata,
                 unset,
                 leaseSeconds);
-        String path = instancePath(service, id);
-        Object current = client.get(path);
+        Object response =
+                ConditionalWriter.of(client, instancePath(service, id)).update(this::merge);
+        printResult(response, "instance " + id + " of " + service + " updated");
+        return ExitCode.OK;
+    }
+
+    private void rejectSelfRegistered(@Nullable Object current) {
         if (registersItself(current)) {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "instance %s of %s registers itself: change its own configuration, or override it with 'mainstay registry status' or 'mainstay registry weight'"
                             .formatted(id, service));
         }
-        printResult(
-                client.put(path, merge(current)), "instance " + id + " of " + service + " updated");
-        return ExitCode.OK;
     }
 
     /// Replacing a client's own registration would detach it from the client's connection and drop
@@ -125,6 +128,7 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     }
 
     private Map<String, @Nullable Object> merge(@Nullable Object current) {
+        rejectSelfRegistered(current);
         boolean ipIsHost =
                 Objects.equals(CliJson.member(current, "ip"), CliJson.member(current, "host"));
         Integer leaseMs =

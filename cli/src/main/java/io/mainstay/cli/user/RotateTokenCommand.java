@@ -1,6 +1,7 @@
 package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
@@ -24,9 +25,12 @@ final class RotateTokenCommand extends UserAdminCommand {
     @Override
     protected int run(AdminClient client) {
         rejectQuiet("token", "");
-        // Check that the token exists: the PUT alone would create one.
-        findToken(client, name, label);
-        Object response = client.put(tokenPath(name, label), null);
+        Object response =
+                ConditionalWriter.inAnyVersion(
+                                client,
+                                tokenPath(name, label),
+                                () -> findToken(client, name, label))
+                        .update(_ -> null);
         printResult(
                 response,
                 "replaced token "

@@ -2,6 +2,7 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,13 @@ final class UpdateAccessKeyCommand extends AccessKeyCommand {
 
     @Override
     protected int run(AdminClient client) {
-        String user = String.valueOf(CliJson.member(findKey(client, id), "user"));
-        Object response = client.put(keyPath(id), requestBody(user, secretFile));
+        Object response =
+                ConditionalWriter.inAnyVersion(client, keyPath(id), () -> findKey(client, id))
+                        .update(
+                                key ->
+                                        requestBody(
+                                                String.valueOf(CliJson.member(key, "user")),
+                                                secretFile));
         printResult(
                 response, "updated access key " + id + secretLine(response, "secret", "Secret"));
         return ExitCode.OK;

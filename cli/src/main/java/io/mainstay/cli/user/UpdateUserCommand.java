@@ -2,6 +2,7 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
+import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
@@ -70,9 +71,8 @@ final class UpdateUserCommand extends UserAdminCommand {
                     ExitCode.USAGE,
                     "nothing to update: specify --role, --home, --namespace or --all-namespaces");
         }
-        // Check that the user exists: the PUT alone would try to create one.
-        client.get(userPath(name));
-        printResult(client.put(userPath(name), body), "updated " + name);
+        printResult(
+                ConditionalWriter.of(client, userPath(name)).update(_ -> body), "updated " + name);
         return ExitCode.OK;
     }
 }

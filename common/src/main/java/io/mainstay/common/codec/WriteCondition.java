@@ -27,6 +27,10 @@ public sealed interface WriteCondition {
     @Tag(2)
     record IfVersion(long version) implements WriteCondition {}
 
+    /// Changes the resource in any version, but never creates it.
+    @Tag(3)
+    record IfPresent() implements WriteCondition {}
+
     /// The reasons why a condition does not hold.
     enum Failure implements Result.Reason {
         EXISTS("exists"),
@@ -65,19 +69,28 @@ public sealed interface WriteCondition {
     /// @param description names the resource, such as `job 'nightly'`
     default <V, T> Result.@Nullable Rejected<T> check(
             Codec<V> codec, @Nullable V current, String description) {
+        return holds(current == null ? null : versionOf(codec, current))
+                ? null
+                : rejection(description);
+    }
+
+    /// @param current the version of the resource; `null` if it does not exist
+    default boolean holds(@Nullable Long current) {
         return switch (this) {
-            case Always _ -> null;
-            case IfAbsent _ ->
-                    current == null
-                            ? null
-                            : new Result.Rejected<>(
-                                    Failure.EXISTS, description + " already exists");
-            case IfVersion(long version) ->
-                    current != null && versionOf(codec, current) == version
-                            ? null
-                            : new Result.Rejected<>(
-                                    Failure.CHANGED,
-                                    description + " was changed or deleted meanwhile");
+            case Always _ -> true;
+            case IfAbsent _ -> current == null;
+            case IfPresent _ -> current != null;
+            case IfVersion(long version) -> current != null && current == version;
         };
+    }
+
+    /// Returns the result of a write whose condition does not hold.
+    ///
+    /// @param description names the resource, such as `job 'nightly'`
+    default <T> Result.Rejected<T> rejection(String description) {
+        return this instanceof IfAbsent
+                ? new Result.Rejected<>(Failure.EXISTS, description + " already exists")
+                : new Result.Rejected<>(
+                        Failure.CHANGED, description + " was changed or deleted meanwhile");
     }
 }

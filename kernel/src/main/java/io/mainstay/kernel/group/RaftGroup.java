@@ -142,6 +142,11 @@ public interface RaftGroup {
         return true;
     }
 
+    /// Whether the cluster has enabled this [FormatLevel], so that a command of that level is accepted.
+    default boolean acceptsFormatLevel(int level) {
+        return true;
+    }
+
     /// Returns the store for the payloads of applied commands.
     PayloadStore payloads();
 

@@ -203,6 +203,11 @@ public final class ServiceRuntime implements AutoCloseable {
     }
 
     /// Stops the timer thread. Each domain closes its own services.
+    /// Whether the cluster has enabled this format level. Every node hosts `meta`, and so knows it.
+    boolean acceptsFormatLevel(int level) {
+        return hosted.values().stream().allMatch(group -> group.acceptsFormatLevel(level));
+    }
+
     @Override
     public void close() {
         scope.close();

@@ -1,6 +1,7 @@
 package io.mainstay.access.api;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,10 @@ public interface AccessControl {
     void putToken(String user, String label, String token, Consumer<Result<Long>> done);
 
     void removeToken(String user, String label, Consumer<Result<Long>> done);
+
+    /// Returns an API whose puts and changes of a user, a token or a namespace are rejected with a
+    /// [WriteCondition.Failure] unless the condition holds for the resource's [version][AccessVersions].
+    AccessControl when(WriteCondition condition);
 
     /// Generates a secret of 256 random bits.
     String newToken();

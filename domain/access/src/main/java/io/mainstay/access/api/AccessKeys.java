@@ -1,6 +1,7 @@
 package io.mainstay.access.api;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,17 @@ public interface AccessKeys {
 
     /// Creates a key or replaces its secret. Rejected if another user has a key with this id, and
     /// until an upgrade to 0.3.0 is finalized.
-    void put(String id, String user, String secret, Consumer<Result<Long>> done);
+    default void put(String id, String user, String secret, Consumer<Result<Long>> done) {
+        putIf(WriteCondition.ALWAYS, id, user, secret, done);
+    }
+
+    /// Like [#put], if the condition holds for the key's [version][AccessVersions].
+    void putIf(
+            WriteCondition condition,
+            String id,
+            String user,
+            String secret,
+            Consumer<Result<Long>> done);
 
     void remove(String id, Consumer<Result<Long>> done);
 }

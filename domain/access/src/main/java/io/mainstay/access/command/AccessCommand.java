@@ -12,6 +12,7 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.FieldOrder;
 import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.group.FormatLevel;
 
 import java.util.List;
@@ -31,6 +32,19 @@ public sealed interface AccessCommand {
             FieldCodec.of(AccessCommand.class)
                     .using(AccessFieldWriter::new, AccessFieldReader::new);
 
+    /// A command that writes one user, token, access key or namespace, and can be [Conditional].
+    sealed interface Put extends AccessCommand {}
+
+    /// A [Put] of the user with this name.
+    sealed interface UserPut extends Put {
+        String name();
+    }
+
+    /// Applies a command if the condition holds for the resource that it writes.
+    @Tag(22)
+    @Since(FormatLevel.V0_4)
+    record Conditional(WriteCondition condition, Put put) implements AccessCommand {}
+
     /// Creates or updates a user. An existing user keeps its namespaces; a new user is
     /// unrestricted.
     ///
@@ -38,7 +52,7 @@ public sealed interface AccessCommand {
     ///     and keeps its password
     @Tag(1)
     @FieldOrder({"role", "name", "passwordHash"})
-    record PutUser(String name, Role role, String passwordHash) implements AccessCommand {}
+    record PutUser(String name, Role role, String passwordHash) implements UserPut {}
 
     /// Creates or updates a user and sets its namespaces.
     ///
@@ -48,7 +62,7 @@ public sealed interface AccessCommand {
     @Tag(6)
     @FieldOrder({"role", "name", "namespaces", "passwordHash"})
     record PutRestrictedUser(String name, Role role, List<String> namespaces, String passwordHash)
-            implements AccessCommand {
+            implements UserPut {
         public PutRestrictedUser {
             namespaces = List.copyOf(namespaces);
         }
@@ -58,7 +72,7 @@ public sealed interface AccessCommand {
     ///
     /// @param namespaces as in [PutRestrictedUser]
     @Tag(7)
-    record PutNamespaces(String name, List<String> namespaces) implements AccessCommand {
+    record PutNamespaces(String name, List<String> namespaces) implements UserPut {
         public PutNamespaces {
             namespaces = List.copyOf(namespaces);
         }
@@ -68,7 +82,7 @@ public sealed interface AccessCommand {
     ///
     /// @param passwordHash as in [PutUser]
     @Tag(5)
-    record PutPassword(String name, String passwordHash) implements AccessCommand {}
+    record PutPassword(String name, String passwordHash) implements UserPut {}
 
     /// Like [PutMessagingUser], but creating a user closes the whole node. Occurs only in logs
     /// written by older releases.
@@ -113,7 +127,7 @@ public sealed interface AccessCommand {
     @FieldOrder({"role", "name", "namespaces", "home", "passwordHash"})
     record PutUserWithHome(
             String name, Role role, List<String> namespaces, String home, String passwordHash)
-            implements AccessCommand {
+            implements UserPut {
         public PutUserWithHome {
             namespaces = List.copyOf(namespaces);
         }
@@ -122,7 +136,7 @@ public sealed interface AccessCommand {
     /// Sets the home of an existing user, and creates that namespace if it is missing.
     @Tag(15)
     @Since(FormatLevel.V0_3)
-    record PutHome(String name, String home) implements AccessCommand {}
+    record PutHome(String name, String home) implements UserPut {}
 
     /// Creates a namespace if it is missing, and sets some of its quotas.
     ///
@@ -130,7 +144,7 @@ public sealed interface AccessCommand {
     @Tag(16)
     @Since(FormatLevel.V0_3)
     record CreateOrUpdateNamespace(String name, @CodedBy(QuotasCodec.class) Map<Quota, Long> quotas)
-            implements AccessCommand {
+            implements Put {
         public CreateOrUpdateNamespace {
             quotas = Map.copyOf(quotas);
         }
@@ -186,7 +200,7 @@ public sealed interface AccessCommand {
 
     /// @param digest SHA-256 of the token, 64 hexadecimal digits
     @Tag(3)
-    record PutToken(String user, String label, String digest) implements AccessCommand {}
+    record PutToken(String user, String label, String digest) implements Put {}
 
     @Tag(4)
     record RemoveToken(String user, String label) implements AccessCommand {}
@@ -194,7 +208,7 @@ public sealed interface AccessCommand {
     /// Creates an access key, or replaces its secret.
     @Tag(20)
     @Since(FormatLevel.V0_3)
-    record PutAccessKey(String id, String user, String secret) implements AccessCommand {
+    record PutAccessKey(String id, String user, String secret) implements Put {
         /// Omits the secret.
         @Override
         public String toString() {

@@ -9,6 +9,7 @@ import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,12 @@ public final class AccessKeyService implements AccessKeys {
     }
 
     @Override
-    public void put(String id, String user, String secret, Consumer<Result<Long>> done) {
+    public void putIf(
+            WriteCondition condition,
+            String id,
+            String user,
+            String secret,
+            Consumer<Result<Long>> done) {
         if (secret.length() < AccessKey.MIN_SECRET_LENGTH
                 || secret.length() > AccessLimits.MAX_PASSWORD_LENGTH) {
             done.accept(
@@ -56,7 +62,7 @@ public final class AccessKeyService implements AccessKeys {
                                             AccessLimits.MAX_PASSWORD_LENGTH)));
         } else if (AccessService.validateName(id, done)
                 && AccessService.validateRabbitName(user, done)) {
-            access.propose(new AccessCommand.PutAccessKey(id, user, secret), done);
+            access.when(condition).propose(new AccessCommand.PutAccessKey(id, user, secret), done);
         }
     }
 

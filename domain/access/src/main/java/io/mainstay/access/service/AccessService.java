@@ -17,13 +17,16 @@ import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
+import io.mainstay.access.state.AccessConditions;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.access.state.AccessSizes;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -61,7 +64,10 @@ public final class AccessService implements AccessControl {
     private final RaftGroup meta;
     private final CommandWriter<Result<Long>> commands;
     private final PasswordHashExecutor hashExecutor;
-    private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
+    private final VerifiedPasswordCache passwordCache;
+
+    /// The condition of every [AccessCommand.Put]; see [#when].
+    private final WriteCondition condition;
 
     /// Checked when the user does not exist, so that the response time does not reveal which users
     /// exist.
@@ -73,11 +79,27 @@ public final class AccessService implements AccessControl {
         this.meta = meta;
         this.commands = new CommandWriter<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES);
         this.hashExecutor = hashExecutor;
+        this.passwordCache = new VerifiedPasswordCache();
+        this.condition = WriteCondition.ALWAYS;
+    }
+
+    private AccessService(AccessService shared, WriteCondition condition) {
+        this.machine = shared.machine;
+        this.meta = shared.meta;
+        this.commands = shared.commands;
+        this.hashExecutor = shared.hashExecutor;
+        this.passwordCache = shared.passwordCache;
+        this.condition = condition;
     }
 
     /// @param meta the group that runs `machine`
     public static AccessService open(Platform platform, RaftGroup meta, AccessMachine machine) {
         return new AccessService(machine, meta, new PasswordHashExecutor(platform.threads()));
+    }
+
+    @Override
+    public AccessService when(WriteCondition newCondition) {
+        return new AccessService(this, newCondition);
     }
 
     @Override
@@ -574,6 +596,29 @@ public final class AccessService implements AccessControl {
             done.accept(new Result.Rejected<>(Result.Kind.LIMIT, excess));
             return;
         }
+        if (condition instanceof WriteCondition.Always
+                || !(command instanceof AccessCommand.Put put)) {
+            write(command, done);
+        } else {
+            writeConditional(new AccessCommand.Conditional(condition, put), done);
+        }
+    }
+
+    private void writeConditional(AccessCommand.Conditional command, Consumer<Result<Long>> done) {
+        if (meta.acceptsFormatLevel(FormatLevel.V0_4)) {
+            write(command, done);
+            return;
+        }
+        // Until the upgrade is finalized, only the local view can decide.
+        Result<Long> rejection = AccessConditions.of(machine.view()).check(command);
+        if (rejection == null) {
+            write(command.put(), done);
+        } else {
+            done.accept(rejection);
+        }
+    }
+
+    private void write(AccessCommand command, Consumer<Result<Long>> done) {
         commands.write(
                 EncodedCommand.of(AccessCommand.CODEC, command, command.freesSpace()),
                 result -> done.accept(Result.flatten(result)));

@@ -11,6 +11,7 @@ import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
+import io.mainstay.access.command.AccessCommand.Conditional;
 import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
 import io.mainstay.access.command.AccessCommand.PutAccessKey;
@@ -95,58 +96,63 @@ public final class AccessMachine implements StateMachine<AccessCommand, Result<L
 
     @Override
     public Applied<Result<Long>> apply(long offset, long timeMs, AccessCommand command) {
-        Result<Long> outcome =
-                switch (command) {
-                    case PutUser put ->
-                            putUser(offset, timeMs, put, namespacesAfter(put.name(), put.role()));
-                    case PutRestrictedUser put -> putRestrictedUser(offset, timeMs, put);
-                    case PutUserWithHome put -> putUserWithHome(offset, timeMs, put);
-                    case PutHome put -> putHome(offset, timeMs, put);
-                    case CreateOrUpdateNamespace put -> putNamespace(offset, put);
-                    case RemoveNamespace remove -> removeNamespace(offset, remove.name());
-                    case PutNamespaces put -> putNamespaces(offset, timeMs, put);
-                    case PutPassword put -> putPassword(offset, timeMs, put);
-                    case PutTaggedUser put -> {
-                        boolean isNew = !users.containsKey(put.name());
-                        Result<Long> result =
-                                putTagged(
-                                        offset,
-                                        timeMs,
-                                        new PutMessagingUser(
-                                                put.name(), put.tags(), put.passwordHash()));
-                        if (isNew && result.isApplied()) {
-                            ports = ports.closeAll();
-                        }
-                        yield result;
-                    }
-                    case PutMessagingUser put -> putTagged(offset, timeMs, put);
-                    case PutVhostUser put ->
-                            putTagged(
-                                    offset,
-                                    timeMs,
-                                    new PutMessagingUser(
-                                            put.name(), put.tags(), put.passwordHash()),
-                                    Role.CLIENT);
-                    case ClosePorts close ->
-                            users.isEmpty()
-                                    ? new Result.Rejected<>(
-                                            Result.Kind.INVALID,
-                                            "cannot require credentials while there are no users; create a user first")
-                                    : putPorts(offset, ports.close(close.ports()));
-                    case PutNetworkRules put -> putRules(offset, put.rules());
-                    case RemoveNetworkRules remove -> removeRules(offset, remove);
-                    case OpenPorts open -> putPorts(offset, ports.open(open.ports()));
-                    case UpgradeHash upgrade -> upgradeHash(offset, upgrade);
-                    case RemoveUser remove -> removeUser(offset, remove);
-                    case PutToken put -> putToken(offset, put);
-                    case RemoveToken remove -> removeToken(offset, remove);
-                    case PutAccessKey put -> putAccessKey(offset, timeMs, put);
-                    case RemoveAccessKey remove ->
-                            accessKeys.remove(remove.id()) == null
-                                    ? NOT_FOUND
-                                    : recordChange(offset);
-                };
-        return Applied.of(outcome);
+        return Applied.of(execute(offset, timeMs, command));
+    }
+
+    private Result<Long> execute(long offset, long timeMs, AccessCommand command) {
+        return switch (command) {
+            case Conditional conditional -> applyIf(offset, timeMs, conditional);
+            case PutUser put ->
+                    putUser(offset, timeMs, put, namespacesAfter(put.name(), put.role()));
+            case PutRestrictedUser put -> putRestrictedUser(offset, timeMs, put);
+            case PutUserWithHome put -> putUserWithHome(offset, timeMs, put);
+            case PutHome put -> putHome(offset, timeMs, put);
+            case CreateOrUpdateNamespace put -> putNamespace(offset, put);
+            case RemoveNamespace remove -> removeNamespace(offset, remove.name());
+            case PutNamespaces put -> putNamespaces(offset, timeMs, put);
+            case PutPassword put -> putPassword(offset, timeMs, put);
+            case PutTaggedUser put -> {
+                boolean isNew = !users.containsKey(put.name());
+                Result<Long> result =
+                        putTagged(
+                                offset,
+                                timeMs,
+                                new PutMessagingUser(put.name(), put.tags(), put.passwordHash()));
+                if (isNew && result.isApplied()) {
+                    ports = ports.closeAll();
+                }
+                yield result;
+            }
+            case PutMessagingUser put -> putTagged(offset, timeMs, put);
+            case PutVhostUser put ->
+                    putTagged(
+                            offset,
+                            timeMs,
+                            new PutMessagingUser(put.name(), put.tags(), put.passwordHash()),
+                            Role.CLIENT);
+            case ClosePorts close ->
+                    users.isEmpty()
+                            ? new Result.Rejected<>(
+                                    Result.Kind.INVALID,
+                                    "cannot require credentials while there are no users; create a user first")
+                            : putPorts(offset, ports.close(close.ports()));
+            case PutNetworkRules put -> putRules(offset, put.rules());
+            case RemoveNetworkRules remove -> removeRules(offset, remove);
+            case OpenPorts open -> putPorts(offset, ports.open(open.ports()));
+            case UpgradeHash upgrade -> upgradeHash(offset, upgrade);
+            case RemoveUser remove -> removeUser(offset, remove);
+            case PutToken put -> putToken(offset, put);
+            case RemoveToken remove -> removeToken(offset, remove);
+            case PutAccessKey put -> putAccessKey(offset, timeMs, put);
+            case RemoveAccessKey remove ->
+                    accessKeys.remove(remove.id()) == null ? NOT_FOUND : recordChange(offset);
+        };
+    }
+
+    private Result<Long> applyIf(long offset, long timeMs, Conditional command) {
+        Result<Long> rejection =
+                new AccessConditions(users, storedNamespaces, accessKeys).check(command);
+        return rejection != null ? rejection : execute(offset, timeMs, command.put());
     }
 
     private Result<Long> putRestrictedUser(long offset, long timeMs, PutRestrictedUser put) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.mainstay.access.api.AccessConflict;
+import io.mainstay.access.api.AccessKey;
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.AccessVersions;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.NetworkRule;
@@ -13,6 +15,7 @@ import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
@@ -32,12 +35,19 @@ import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.access.command.AccessFieldWriter;
+import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.common.codec.WriteCondition.Failure;
+import io.mainstay.common.codec.WriteCondition.IfAbsent;
+import io.mainstay.common.codec.WriteCondition.IfPresent;
+import io.mainstay.common.codec.WriteCondition.IfVersion;
 import io.mainstay.kernel.runtime.EncodedCommand;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -567,5 +577,65 @@ class AccessMachineTest {
         apply(machine, new PutUser("shop", Role.SERVICE, "h"));
         assertThat(machine.view().accessKeys()).isEmpty();
         assertThat(machine.writtenVersion()).isEqualTo(5);
+    }
+
+    private Result.@Nullable Reason applyIf(
+            AccessMachine machine, WriteCondition condition, AccessCommand.Put put) {
+        return apply(machine, new AccessCommand.Conditional(condition, put))
+                        instanceof Result.Rejected<Long> rejected
+                ? rejected.reason()
+                : null;
+    }
+
+    @Test
+    void conditionalPutCreatesOnceAndUpdatesOnlyWhatExists() {
+        AccessMachine machine = new AccessMachine();
+        for (AccessCommand.Put put :
+                List.of(
+                        new PutUser("root", Role.ADMIN, "h"),
+                        new AccessCommand.PutToken("root", "ci", "d"),
+                        new AccessCommand.PutAccessKey("key", "root", "secret"),
+                        new CreateOrUpdateNamespace("a", Map.of()))) {
+            assertThat(applyIf(machine, new IfPresent(), put)).isEqualTo(Failure.CHANGED);
+            assertThat(applyIf(machine, new IfAbsent(), put)).isNull();
+            assertThat(applyIf(machine, new IfAbsent(), put)).isEqualTo(Failure.EXISTS);
+            assertThat(applyIf(machine, new IfPresent(), put)).isNull();
+        }
+        assertThat(
+                        applyIf(
+                                machine,
+                                new IfAbsent(),
+                                new CreateOrUpdateNamespace("default", Map.of())))
+                .isEqualTo(Failure.EXISTS);
+    }
+
+    @Test
+    void conditionalPutOfAChangedUserIsRejected() {
+        AccessMachine machine = new AccessMachine();
+        apply(machine, new PutUser("root", Role.ADMIN, "h"));
+        apply(machine, new PutUser("ann", Role.VIEWER, "h"));
+        WriteCondition read =
+                new IfVersion(
+                        AccessVersions.of(
+                                AccessView.toUserInfo(machine.view().users().get("ann"))));
+
+        assertThat(applyIf(machine, read, new PutNamespaces("ann", List.of("a")))).isNull();
+        assertThat(applyIf(machine, read, new PutHome("ann", "b"))).isEqualTo(Failure.CHANGED);
+        assertThat(machine.view().users().get("ann").home()).isEqualTo("default");
+    }
+
+    /// A replay of the log must compute the versions that its commands carry.
+    @Test
+    void versionsNeverChange() {
+        UserInfo user =
+                new UserInfo("ann", Role.VIEWER, List.of("a"), List.of(), List.of(), 1, 2, "a");
+        assertThat(
+                        List.of(
+                                AccessVersions.of(user),
+                                AccessVersions.of(new AccessKey("key", "ann", "secret", 2)),
+                                AccessVersions.ofNamespace(
+                                        Map.of(Quota.JOBS, 1L, Quota.TOPICS, 2L))))
+                .containsExactly(
+                        -3213842511648679903L, -2052591392140335837L, 2241951540927196456L);
     }
 }

@@ -1,5 +1,9 @@
 package io.mainstay.coordination.api;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.WriteCondition;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -28,7 +32,13 @@ public interface SharedCaches {
     sealed interface LookupResult {
 
         /// @param value `null` if the loader found that the key has no value
-        record Hit(@Nullable String value) implements LookupResult {}
+        record Hit(@Nullable String value) implements LookupResult {
+
+            /// Returns the version for [SharedCaches#putIf].
+            public long version() {
+                return value == null ? 0 : WriteCondition.versionOf(FieldCodec.TEXT, value);
+            }
+        }
 
         /// The key is not cached. The caller must load it and then call [#put] or [#release].
         ///
@@ -63,6 +73,18 @@ public interface SharedCaches {
             @Nullable String value,
             long ttlMs,
             Consumer<Boolean> done);
+
+    /// Like [#put], if the condition holds for the cached value. An expired or loading key is absent.
+    ///
+    /// @param done receives a [WriteCondition.Failure], or else whether the value was stored
+    void putIf(
+            WriteCondition condition,
+            String cache,
+            String key,
+            long token,
+            @Nullable String value,
+            long ttlMs,
+            Consumer<Result<Boolean>> done);
 
     /// Abandons a failed load, so that the next client can try.
     void release(String cache, String key, long token, Consumer<Boolean> done);

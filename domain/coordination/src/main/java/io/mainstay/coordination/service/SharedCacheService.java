@@ -1,5 +1,7 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
@@ -183,13 +185,22 @@ final class SharedCacheService implements SharedCaches {
         if (node != null && node.ttlMs() >= lifetimeMs) {
             return List.of(new ZnodeChange.SetData(path, data, node.version()));
         }
-        ZnodeChange create =
-                new ZnodeChange.Create(
-                        path, data, DENY_ALL, CreateMode.TTL, lifetimeMs + TTL_MARGIN_MS);
+        long ttlMs = lifetimeMs + TTL_MARGIN_MS;
+        ZnodeChange create = new ZnodeChange.Create(path, data, DENY_ALL, CreateMode.TTL, ttlMs);
+        if (node == null) {
+            return List.of(create);
+        }
         // A znode's TTL cannot be changed, so recreate the znode.
-        return node == null
-                ? List.of(create)
-                : List.of(new ZnodeChange.Delete(path, node.version()), create);
+        ZnodeChange delete = new ZnodeChange.Delete(path, node.version());
+        if (node.version() != 0) {
+            return List.of(delete, create);
+        }
+        // The new znode must not have version 0 too, or the write of a racing client would also
+        // succeed.
+        return List.of(
+                delete,
+                new ZnodeChange.Create(path, null, DENY_ALL, CreateMode.TTL, ttlMs),
+                new ZnodeChange.SetData(path, data, 0));
     }
 
     private void write(List<ZnodeChange> changes, Consumer<ZnodeChangeResult> done) {
@@ -243,7 +254,10 @@ final class SharedCacheService implements SharedCaches {
 
     @Override
     public LookupResult.@Nullable Hit peek(String cache, String key) {
-        CacheEntry entry = entry(cache, key);
+        return hitOf(entry(cache, key));
+    }
+
+    private LookupResult.@Nullable Hit hitOf(CacheEntry entry) {
         return entry.kind() == Kind.TEXT && entry.expiresAtMs() > clock.wallMs()
                 ? new LookupResult.Hit(entry.value())
                 : null;
@@ -257,65 +271,90 @@ final class SharedCacheService implements SharedCaches {
             @Nullable String value,
             long ttlMs,
             Consumer<Boolean> done) {
-        long lifetimeMs = ttlMs - (long) (ttlMs / 10 * random.nextDouble());
-        replace(
+        putIf(
+                WriteCondition.ALWAYS,
                 cache,
                 key,
                 token,
-                new CacheEntry(Kind.TEXT, clock.wallMs() + lifetimeMs, value),
+                value,
                 ttlMs,
-                MAX_RETRIES,
-                done);
+                stored -> done.accept(stored.orElse(false)));
+    }
+
+    @Override
+    public void putIf(
+            WriteCondition condition,
+            String cache,
+            String key,
+            long token,
+            @Nullable String value,
+            long ttlMs,
+            Consumer<Result<Boolean>> done) {
+        long lifetimeMs = ttlMs - (long) (ttlMs / 10 * random.nextDouble());
+        CacheEntry entry = new CacheEntry(Kind.TEXT, clock.wallMs() + lifetimeMs, value);
+        replace(new Replacement(condition, cache, key, token, entry, ttlMs), MAX_RETRIES, done);
     }
 
     @Override
     public void release(String cache, String key, long token, Consumer<Boolean> done) {
-        replace(cache, key, token, CacheEntry.EMPTY, 0, MAX_RETRIES, done);
+        clear(cache, key, token, done);
     }
 
     @Override
     public void remove(String cache, String key, Consumer<Boolean> done) {
         // Keep the znode, so that a load in progress sees a different version.
-        replace(cache, key, 0, CacheEntry.EMPTY, 0, MAX_RETRIES, done);
+        clear(cache, key, 0, done);
     }
 
-    /// @param token 0 to replace unconditionally
-    private void replace(
+    private void clear(String cache, String key, long token, Consumer<Boolean> done) {
+        replace(
+                new Replacement(WriteCondition.ALWAYS, cache, key, token, CacheEntry.EMPTY, 0),
+                MAX_RETRIES,
+                cleared -> done.accept(cleared.orElse(false)));
+    }
+
+    /// @param token 0 to replace whichever load is in progress
+    private record Replacement(
+            WriteCondition condition,
             String cache,
             String key,
             long token,
             CacheEntry entry,
-            long lifetimeMs,
-            int retriesLeft,
-            Consumer<Boolean> done) {
+            long lifetimeMs) {}
+
+    private void replace(Replacement request, int retriesLeft, Consumer<Result<Boolean>> done) {
         coordination.sync(
-                () -> {
-                    Znode node = coordination.tree().find(path(cache, key));
-                    if (token != 0 && (node == null || node.mzxid() != token)) {
-                        done.accept(false);
-                    } else if (node == null && entry.kind() == Kind.NONE) {
-                        done.accept(true);
-                    } else {
-                        write(
-                                changes(cache, key, node, entry, lifetimeMs),
-                                result ->
-                                        onReplaceResult(
-                                                result,
-                                                cache,
-                                                retriesLeft,
-                                                done,
-                                                () ->
-                                                        replace(
-                                                                cache,
-                                                                key,
-                                                                token,
-                                                                entry,
-                                                                lifetimeMs,
-                                                                retriesLeft - 1,
-                                                                done)));
-                    }
-                },
-                _ -> done.accept(false));
+                () -> replaceCurrent(request, retriesLeft, done),
+                _ -> done.accept(new Result.Applied<>(false)));
+    }
+
+    /// The write fails if the znode has changed since it was checked here, and the retry checks again.
+    private void replaceCurrent(
+            Replacement request, int retriesLeft, Consumer<Result<Boolean>> done) {
+        Consumer<Boolean> stored = isStored -> done.accept(new Result.Applied<>(isStored));
+        Znode node = coordination.tree().find(path(request.cache, request.key));
+        if (!holds(request.condition, node)) {
+            done.accept(
+                    request.condition.rejection(
+                            "key " + request.key + " of cache " + request.cache));
+        } else if (request.token != 0 && (node == null || node.mzxid() != request.token)) {
+            stored.accept(false);
+        } else if (node == null && request.entry.kind() == Kind.NONE) {
+            stored.accept(true);
+        } else {
+            Runnable retry = () -> replace(request, retriesLeft - 1, done);
+            write(
+                    changes(request.cache, request.key, node, request.entry, request.lifetimeMs),
+                    result -> onReplaceResult(result, request.cache, retriesLeft, stored, retry));
+        }
+    }
+
+    private boolean holds(WriteCondition condition, @Nullable Znode node) {
+        if (condition instanceof WriteCondition.Always) {
+            return true;
+        }
+        LookupResult.Hit current = node == null ? null : hitOf(CacheEntry.decode(node.data()));
+        return condition.holds(current == null ? null : current.version());
     }
 
     private void onReplaceResult(

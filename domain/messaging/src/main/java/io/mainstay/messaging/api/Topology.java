@@ -1,5 +1,7 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.codec.WriteCondition;
+
 import java.util.concurrent.CompletableFuture;
 
 /// Reads and changes the topology that messages are routed by. It is stored in the raft group
@@ -12,6 +14,18 @@ public interface Topology {
     /// Applies a change. When the future completes, [#view()] includes the change. The future
     /// completes on a messaging thread, so callers must move any work to their own thread.
     CompletableFuture<TopologyOutcome> change(TopologyChange change);
+
+    /// Like [#change], but the outcome is [TopologyOutcome.Rejected#CONDITION_FAILED] unless the condition holds
+    /// for the resource's [version][TopologyVersions]. This default checks only the local view; a node
+    /// lets the state machine decide.
+    ///
+    /// @param change puts a virtual host, a policy, a permission or a limit
+    default CompletableFuture<TopologyOutcome> changeIf(
+            WriteCondition condition, TopologyChange change) {
+        return condition.holds(TopologyVersions.replacedBy(change, view()))
+                ? change(change)
+                : CompletableFuture.completedFuture(TopologyOutcome.Rejected.CONDITION_FAILED);
+    }
 
     /// Completes when [#view()] includes every change that was acknowledged on any node before this
     /// call. Without a leader this cannot be determined, and the future completes after two seconds

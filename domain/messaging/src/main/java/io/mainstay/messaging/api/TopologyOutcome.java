@@ -20,7 +20,13 @@ public sealed interface TopologyOutcome {
     ///
     /// @param message the error text for the client in RabbitMQ's wording, without the reply code's
     ///     name as a prefix
-    record Rejected(Reason reason, String message) implements TopologyOutcome {}
+    record Rejected(Reason reason, String message) implements TopologyOutcome {
+
+        /// The condition of [Topology#changeIf] does not hold.
+        public static final Rejected CONDITION_FAILED =
+                new Rejected(
+                        Reason.PRECONDITION_FAILED, "the condition of the change does not hold");
+    }
 
     /// The change may or may not have been applied, because leadership was lost. Every change is
     /// safe to retry.

@@ -56,6 +56,13 @@ public interface VhostView {
 
     List<PolicyView> policies();
 
+    default @Nullable PolicyView policy(String name, boolean operator) {
+        return policies().stream()
+                .filter(policy -> policy.name().equals(name) && policy.operator() == operator)
+                .findFirst()
+                .orElse(null);
+    }
+
     /// The configured limits, in enum order. A negative value means no limit.
     Map<VhostLimit, Long> limits();
 

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.Topology;
@@ -120,6 +121,12 @@ final class ClusterWideTopology implements Topology {
     @Override
     public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
         return local.change(change).thenCompose(this::awaitVisibleOnAllNodes);
+    }
+
+    @Override
+    public CompletableFuture<TopologyOutcome> changeIf(
+            WriteCondition condition, TopologyChange change) {
+        return local.changeIf(condition, change).thenCompose(this::awaitVisibleOnAllNodes);
     }
 
     @Override

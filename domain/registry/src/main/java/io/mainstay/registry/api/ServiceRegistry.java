@@ -1,6 +1,7 @@
 package io.mainstay.registry.api;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,14 @@ public interface ServiceRegistry {
 
     void register(
             InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done);
+
+    /// Registers an instance if the condition holds for its [revision][RegisteredInstance#revision]. A
+    /// conditional registration is never provisional, so it needs a quorum.
+    void registerIf(
+            WriteCondition condition,
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<Result<Long>> done);
 
     /// Registers an instance on behalf of another client, whose origin is unknown.
     default void register(InstanceRegistration registration, Consumer<Result<Long>> done) {

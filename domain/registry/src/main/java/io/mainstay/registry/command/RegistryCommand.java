@@ -1,6 +1,7 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Biased;
 import io.mainstay.common.codec.Codec;
 import io.mainstay.common.codec.CodedBy;
@@ -9,18 +10,22 @@ import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Leveled;
 import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceOverrides;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.SortedMap;
 
 /// A registry change, as stored in the log of the service's raft group. Renewals are not commands,
 /// because leases are soft state.
 ///
-/// Every command is idempotent, so it can be resent after an unknown outcome.
+/// Every command but [RegisterIf] is idempotent, so it can be resent after an unknown outcome.
 @Encoded
 @Since(RegistryCommand.LEVEL)
 public sealed interface RegistryCommand {
@@ -35,6 +40,20 @@ public sealed interface RegistryCommand {
         @java.lang.Override
         public int requiredLevel() {
             return registration.lease().isPersistent() ? FormatLevel.V0_3 : 0;
+        }
+    }
+
+    /// Like [Register], if the condition holds. The version of an instance is its revision.
+    @Tag(11)
+    @Since(FormatLevel.V0_4)
+    record RegisterIf(WriteCondition condition, InstanceRegistration registration)
+            implements RegistryCommand {
+
+        /// Returns the rejection of this command, or `null` if its condition holds.
+        public @Nullable Result<Long> check(@Nullable RegisteredInstance current) {
+            return condition.holds(current == null ? null : current.revision())
+                    ? null
+                    : condition.rejection("instance " + registration.key());
         }
     }
 

@@ -3,10 +3,12 @@ package io.mainstay.registry.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
@@ -270,6 +272,35 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
+        register(new Register(registration), registration, origin, done);
+    }
+
+    @Override
+    public void registerIf(
+            WriteCondition condition,
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<Result<Long>> done) {
+        InstanceKey key = registration.key();
+        RegistryCommand.RegisterIf command =
+                new RegistryCommand.RegisterIf(condition, registration);
+        if (condition instanceof WriteCondition.Always) {
+            register(registration, origin, done);
+        } else if (groups.all().stream()
+                .allMatch(group -> group.acceptsFormatLevel(FormatLevel.V0_4))) {
+            register(command, registration, origin, done);
+        } else if (command.check(instance(key).orElse(null)) instanceof Result<Long> rejection) {
+            // Until the upgrade is finalized, only the local view can decide.
+            done.accept(rejection);
+        } else {
+            register(registration, origin, done);
+        }
+    }
+
+    /// @param command the command that carries `registration`
+    private void register(
+            RegistryCommand command,
             InstanceRegistration registration,
             ClientOrigin origin,
             Consumer<Result<Long>> callback) {
@@ -293,22 +324,28 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             return;
         }
         admission.admit(
-                registration, done, admitted -> registerAdmitted(registration, origin, admitted));
+                registration,
+                done,
+                admitted -> registerAdmitted(command, registration, origin, admitted));
     }
 
     private void registerAdmitted(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
+            RegistryCommand command,
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<Result<Long>> done) {
         InstanceKey key = registration.key();
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
                 && !views.isUsed(key.namespace())) {
-            registerInNewNamespace(registration, done);
+            registerInNewNamespace(command, registration, done);
             return;
         }
         String error = RegistryLimits.validate(registration);
         if (error != null
                 || RegistryLimits.validate(key) != null
+                || !(command instanceof Register)
                 || !provisional.register(registration, origin, done)) {
-            submit(error, key, new Register(registration), done);
+            submit(error, key, command, done);
         }
     }
 
@@ -316,7 +353,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// not in the state machine, so that a log written before the naming rule existed still
     /// produces the same state.
     private void registerInNewNamespace(
-            InstanceRegistration registration, Consumer<Result<Long>> done) {
+            RegistryCommand command,
+            InstanceRegistration registration,
+            Consumer<Result<Long>> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
             done.accept(
@@ -333,7 +372,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             submit(
                     RegistryLimits.validate(registration),
                     registration.key(),
-                    new Register(registration),
+                    command,
                     outcome -> {
                         namespaceLimiter.release(namespace);
                         done.accept(outcome);

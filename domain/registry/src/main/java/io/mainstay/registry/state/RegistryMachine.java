@@ -100,6 +100,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
                 switch (command) {
                     case Register(InstanceRegistration registration) ->
                             register(offset, timeMs, registration);
+                    case RegistryCommand.RegisterIf conditional ->
+                            registerIf(offset, timeMs, conditional);
                     case Cancel(InstanceKey key) -> cancel(offset, timeMs, key);
                     case Evict(InstanceKey key, long registration) ->
                             evict(offset, timeMs, key, registration);
@@ -130,6 +132,11 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Resu
         RegisteredInstance after =
                 InstanceTransitions.register(before, registration, offset, timeMs);
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);
+    }
+
+    private Result<Long> registerIf(long offset, long timeMs, RegistryCommand.RegisterIf command) {
+        Result<Long> rejection = command.check(find(command.registration().key()));
+        return rejection != null ? rejection : register(offset, timeMs, command.registration());
     }
 
     private Result<Long> cancel(long offset, long timeMs, InstanceKey key) {

@@ -3,9 +3,15 @@ package io.mainstay.registry.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.common.codec.WriteCondition.Failure;
+import io.mainstay.common.codec.WriteCondition.IfAbsent;
+import io.mainstay.common.codec.WriteCondition.IfPresent;
+import io.mainstay.common.codec.WriteCondition.IfVersion;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryConflict;
@@ -24,6 +30,7 @@ import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.command.StringPool;
 import io.mainstay.registry.view.RegistryViews;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +118,7 @@ class RegistryMachineTest {
                             OverrideWeight _,
                             EnableProtection _,
                             RegistryCommand.Amend _,
+                            RegistryCommand.RegisterIf _,
                             RegistryCommand.PutSettings _ -> {}
                 }
             }
@@ -311,5 +319,26 @@ class RegistryMachineTest {
         source.restore(source.writtenVersion(), bytes.flip());
 
         assertThat(source.digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void conditionalRegistrationComparesTheRevision() {
+        InstanceRegistration instance =
+                RegistryTestData.registration(
+                        RegistryTestData.key("S", "i"), ServiceInstanceStatus.UP, LEASE);
+
+        assertThat(registerIf(1, new IfPresent(), instance)).isEqualTo(Failure.CHANGED);
+        assertThat(registerIf(2, new IfAbsent(), instance)).isNull();
+        assertThat(registerIf(3, new IfAbsent(), instance)).isEqualTo(Failure.EXISTS);
+        assertThat(registerIf(4, new IfVersion(2), instance)).isNull();
+        assertThat(registerIf(5, new IfVersion(2), instance)).isEqualTo(Failure.CHANGED);
+    }
+
+    private Result.@Nullable Reason registerIf(
+            long offset, WriteCondition condition, InstanceRegistration instance) {
+        Result<Long> result =
+                machine.apply(offset, offset, new RegistryCommand.RegisterIf(condition, instance))
+                        .reply();
+        return result instanceof Result.Rejected<Long> rejected ? rejected.reason() : null;
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,12 @@ public interface JobScheduler {
 
     /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
     /// and `lastGid`.
-    void put(ScheduledJob job, Consumer<Result<Result.Empty>> done);
+    default void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
+        putIf(WriteCondition.ALWAYS, job, done);
+    }
+
+    /// Like [#put], if the condition holds for the job's [version][ScheduledJob#version].
+    void putIf(WriteCondition condition, ScheduledJob job, Consumer<Result<Result.Empty>> done);
 
     void remove(String name, Consumer<Result<Result.Empty>> done);
 }

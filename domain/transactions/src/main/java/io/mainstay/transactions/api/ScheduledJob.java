@@ -2,6 +2,7 @@ package io.mainstay.transactions.api;
 
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.common.codec.WriteCondition;
 
 /// A scheduled call to a service, made once per due time in the whole cluster. Immutable.
 ///
@@ -32,6 +33,11 @@ public record ScheduledJob(
 
     public ScheduledJob withLastRun(long dueMs, String gid, long next) {
         return new ScheduledJob(name, schedule, zone, target, payload, user, next, dueMs, gid);
+    }
+
+    /// Returns the version for a [WriteCondition]. A run does not change it.
+    public long version() {
+        return WriteCondition.versionOf(CODEC, withName("").withLastRun(0, "", 0));
     }
 
     public ScheduledJob withName(String newName) {

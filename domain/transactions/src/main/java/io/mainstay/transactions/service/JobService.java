@@ -3,6 +3,8 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -23,6 +25,7 @@ import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +100,8 @@ final class JobService {
         return replica == null ? clock.wallMs() : replica.group().timeMs();
     }
 
-    void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
+    private void put(
+            WriteCondition condition, ScheduledJob job, Consumer<Result<Result.Empty>> done) {
         if (!NAME.matcher(QualifiedName.nameOf(job.name())).matches()) {
             done.accept(
                     new Result.Rejected<>(
@@ -135,9 +139,9 @@ final class JobService {
         }
         String namespace = QualifiedName.namespaceOf(job.name());
         long limit = quota.limit(namespace);
-        ScheduledJobCommand put = new ScheduledJobCommand.Put(job.withLastRun(0, "", next));
+        ScheduledJob scheduled = job.withLastRun(0, "", next);
         if (limit == NamespaceQuota.UNLIMITED) {
-            submit(put, false, done);
+            store(condition, scheduled, done);
             return;
         }
         var _ =
@@ -159,9 +163,54 @@ final class JobService {
                                                         Result.Kind.INVALID,
                                                         quota.exceededMessage(namespace)));
                                     } else {
-                                        submit(put, false, done);
+                                        store(condition, scheduled, done);
                                     }
                                 });
+    }
+
+    private void store(
+            WriteCondition condition, ScheduledJob job, Consumer<Result<Result.Empty>> done) {
+        Result<Result.Empty> rejection =
+                condition.rejection("job " + QualifiedName.nameOf(job.name()));
+        if (condition instanceof WriteCondition.Always) {
+            submit(new ScheduledJobCommand.Put(job), false, done);
+        } else if (service.acceptsFormatLevel(FormatLevel.V0_4)) {
+            submit(
+                    new ScheduledJobCommand.PutIf(condition, job),
+                    false,
+                    result ->
+                            done.accept(
+                                    result.isRejectedAs(Result.Kind.NOT_FOUND)
+                                            ? rejection
+                                            : result));
+        } else {
+            // Until the upgrade is finalized, only a read before the write can decide.
+            service.read(
+                    GROUP,
+                    TransactionQueries.JOBS,
+                    QualifiedName.namespaceOf(job.name()),
+                    read -> {
+                        Result<Result.Empty> checked =
+                                read.flatMap(
+                                        jobs ->
+                                                condition.holds(versionOf(job.name(), jobs))
+                                                        ? Result.DONE
+                                                        : rejection);
+                        if (checked.isApplied()) {
+                            store(WriteCondition.ALWAYS, job, done);
+                        } else {
+                            done.accept(checked);
+                        }
+                    });
+        }
+    }
+
+    private static @Nullable Long versionOf(String name, List<ScheduledJob> jobs) {
+        return jobs.stream()
+                .filter(job -> job.name().equals(name))
+                .map(ScheduledJob::version)
+                .findFirst()
+                .orElse(null);
     }
 
     /// Returns the jobs of one namespace, under the names that its clients use.
@@ -178,8 +227,12 @@ final class JobService {
             }
 
             @Override
-            public void put(ScheduledJob job, Consumer<Result<Result.Empty>> done) {
-                JobService.this.put(job.withName(StoredNames.of(namespace, job.name())), done);
+            public void putIf(
+                    WriteCondition condition,
+                    ScheduledJob job,
+                    Consumer<Result<Result.Empty>> done) {
+                JobService.this.put(
+                        condition, job.withName(StoredNames.of(namespace, job.name())), done);
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -33,6 +34,15 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     public void register(
             InstanceRegistration registration, ClientOrigin origin, Consumer<Result<Long>> done) {
         registry.register(registration, origin, done);
+    }
+
+    @Override
+    public void registerIf(
+            WriteCondition condition,
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<Result<Long>> done) {
+        registry.registerIf(condition, registration, origin, done);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
@@ -270,5 +271,14 @@ final class MapRegistry implements ServiceRegistry {
         return view(InstanceKey.DEFAULT_NAMESPACE).services().values().stream()
                 .mapToInt(s -> s.instances().size())
                 .sum();
+    }
+
+    @Override
+    public void registerIf(
+            WriteCondition condition,
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<Result<Long>> done) {
+        throw new UnsupportedOperationException();
     }
 }

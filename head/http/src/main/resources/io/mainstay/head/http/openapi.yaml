@@ -612,6 +612,7 @@ paths:
       responses:
         "200":
           description: The user.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/User" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -627,6 +628,7 @@ paths:
         user is not changed.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content:
           application/json:
@@ -649,7 +651,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409": { $ref: "#/components/responses/Conflict" }
-        "412": { $ref: "#/components/responses/Exists" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
@@ -706,6 +708,7 @@ paths:
       summary: Creates a token, replacing any token with the same label. The token is returned in this response only. Requires the ADMIN role.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       responses:
         "200":
           description: Created. The change is durable.
@@ -714,7 +717,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "412": { $ref: "#/components/responses/Exists" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
@@ -759,12 +762,25 @@ paths:
   /api/v1/access-keys/{id}:
     parameters:
       - { name: id, in: path, required: true, schema: { type: string } }
+    get:
+      tags: [users]
+      operationId: accessKey
+      summary: Returns an access key, without its secret. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/AccessKey" } } }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
     put:
       tags: [users]
       operationId: putAccessKey
       summary: "Creates an access key, or replaces its secret. Requires the ADMIN role."
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content:
           application/json:
@@ -782,7 +798,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "412": { $ref: "#/components/responses/Exists" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
@@ -1069,6 +1085,7 @@ paths:
       responses:
         "200":
           description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/NamespaceQuotas" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1080,6 +1097,7 @@ paths:
       summary: Creates a namespace, or changes its quotas. Omitted quotas are unchanged. Responds with 503 until an upgrade to 0.3.0 is finalized. Requires the ADMIN role.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content:
           application/json:
@@ -1099,7 +1117,7 @@ paths:
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
-        "412": { $ref: "#/components/responses/Exists" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
@@ -1295,6 +1313,7 @@ paths:
       responses:
         "200":
           description: The instance.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/InstanceDetails" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1306,6 +1325,9 @@ paths:
       description: |
         The instance needs no heartbeats: its lease lasts 24 hours, the maximum, unless the body sets a shorter one. Repeating the request
         renews the lease. Eureka heartbeats for the instance are also accepted. The service name is converted to upper case.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         required: true
         content: { application/json: { schema: { $ref: "#/components/schemas/Registration" } } }
@@ -1317,6 +1339,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409": { $ref: "#/components/responses/Conflict" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "413": { $ref: "#/components/responses/TooMuch" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
@@ -1933,10 +1956,27 @@ paths:
     parameters:
       - $ref: "#/components/parameters/Namespace"
       - { name: job, in: path, required: true, description: The job name., schema: { type: string } }
+    get:
+      tags: [transactions]
+      operationId: job
+      summary: Returns a job. Requires the VIEWER role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Job" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [transactions]
       operationId: putJob
       summary: Creates a job, or replaces the job with that name. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         required: true
         content:
@@ -1957,6 +1997,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [transactions]
@@ -2192,10 +2233,27 @@ paths:
   /api/v1/messaging/vhosts/{vhost}:
     parameters:
       - $ref: "#/components/parameters/VhostName"
+    get:
+      tags: [messaging]
+      operationId: vhost
+      summary: Returns a virtual host. Requires the VIEWER role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/VhostSummary" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [messaging]
       operationId: putVhost
       summary: Creates a virtual host, or updates its description and default queue type. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Vhost" } } }
       responses:
@@ -2206,6 +2264,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -2722,10 +2781,29 @@ paths:
     parameters:
       - $ref: "#/components/parameters/Policy"
       - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: policy
+      summary: Returns a policy, or an operator policy if `operator=true`. Requires the VIEWER role.
+      parameters:
+        - { name: operator, in: query, schema: { type: boolean, default: false } }
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/PolicySummary" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [messaging]
       operationId: putPolicy
       summary: Creates or updates a policy. Requires the OPERATOR role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Policy" } } }
       responses:
@@ -2736,6 +2814,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -2779,10 +2858,27 @@ paths:
     parameters:
       - $ref: "#/components/parameters/User"
       - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: permission
+      summary: Returns the permissions of a user in a virtual host. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/PermissionSummary" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [messaging]
       operationId: putPermission
       summary: Sets the permissions of a user in a virtual host. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Permission" } } }
       responses:
@@ -2793,6 +2889,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -2836,10 +2933,27 @@ paths:
     parameters:
       - $ref: "#/components/parameters/VhostName"
       - $ref: "#/components/parameters/VhostLimit"
+    get:
+      tags: [messaging]
+      operationId: vhostLimit
+      summary: Returns a virtual host limit. Requires the VIEWER role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/VhostLimit" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [messaging]
       operationId: putVhostLimit
       summary: Sets a virtual host limit. Existing connections or queues above the limit are kept. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Limit" } } }
       responses:
@@ -2850,6 +2964,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -2893,10 +3008,27 @@ paths:
     parameters:
       - $ref: "#/components/parameters/User"
       - $ref: "#/components/parameters/UserLimit"
+    get:
+      tags: [messaging]
+      operationId: userLimit
+      summary: Returns a user limit. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Success.
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/UserLimit" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
     put:
       tags: [messaging]
       operationId: putUserLimit
       summary: Sets a user limit. Existing connections or channels above the limit are kept. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Limit" } } }
       responses:
@@ -2907,6 +3039,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -4161,6 +4294,7 @@ paths:
       responses:
         "200":
           description: "`value` is a string, or null if the absence of a value is cached."
+          headers: { ETag: { $ref: "#/components/headers/ETag" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/CachedValue" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -4192,6 +4326,9 @@ paths:
       tags: [coordination]
       operationId: putIntoCache
       summary: Stores a value. It expires after 90 to 100% of its TTL.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+        - $ref: "#/components/parameters/IfMatch"
       requestBody:
         content:
           application/json:
@@ -4208,6 +4345,7 @@ paths:
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
+        "412": { $ref: "#/components/responses/ConditionFailed" }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [coordination]
@@ -4361,7 +4499,19 @@ components:
       in: header
       description: With `*`, an existing resource is not changed and the response is 412.
       schema: { const: "*" }
+    IfMatch:
+      name: If-Match
+      in: header
+      description: The `ETag` of a GET, or `*` for any version. If the resource has changed or does not exist, the response is 412.
+      schema: { type: string }
+  headers:
+    ETag:
+      description: The version of the resource's settings, for `If-Match`. It does not cover statistics.
+      schema: { type: string }
   responses:
+    ConditionFailed:
+      description: The resource exists despite If-None-Match (code `exists`), or does not satisfy If-Match (code `changed`).
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     BadRequest:
       description: The request is invalid. The error states what is allowed.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }

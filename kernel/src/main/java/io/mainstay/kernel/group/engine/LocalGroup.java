@@ -221,6 +221,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     @Override
+    public boolean acceptsFormatLevel(int level) {
+        return maxFormatLevel() >= level;
+    }
+
+    @Override
     public GroupInfo info() {
         return info;
     }

@@ -4,6 +4,7 @@ import io.mainstay.common.codec.CodedBy;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Leveled;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.messaging.api.TopologyChange;
 
 import java.util.List;
@@ -25,6 +26,13 @@ public sealed interface TopologyCommand extends Leveled {
     /// @param node the raft id of the node that received the request; it hosts exclusive and
     ///     non-durable queues
     record ApplyChange(int node, TopologyChange change) implements TopologyCommand {}
+
+    /// Applies a change if the condition holds for the resource that it replaces.
+    ///
+    /// @param change see [io.mainstay.messaging.api.Topology#changeIf]
+    @Encoded
+    record ApplyChangeIf(WriteCondition condition, TopologyChange change)
+            implements TopologyCommand {}
 
     /// Declares a durable queue with a single replica on `node`. The placement is derived from
     /// arguments and policies before the command is proposed, because they may change.

@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChangeIf;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
@@ -39,6 +40,7 @@ final class TopologyCommandCodec {
     private static final int DECLARE_SINGLE_REPLICA_QUEUE = 25;
     private static final int DECLARE_PLACED_QUEUE = 26;
     private static final int RENAME_GROUP = 27;
+    private static final int APPLY_CHANGE_IF = 28;
 
     private static final Set<Integer> OWN_NUMBERS =
             Set.of(
@@ -49,9 +51,11 @@ final class TopologyCommandCodec {
                     BOOT_WITH_PEERS,
                     DECLARE_SINGLE_REPLICA_QUEUE,
                     DECLARE_PLACED_QUEUE,
-                    RENAME_GROUP);
+                    RENAME_GROUP,
+                    APPLY_CHANGE_IF);
 
     private static final FieldCodec<TopologyChange> CHANGE = FieldCodec.of(TopologyChange.class);
+    private static final FieldCodec<ApplyChangeIf> CHANGE_IF = FieldCodec.of(ApplyChangeIf.class);
 
     private TopologyCommandCodec() {}
 
@@ -61,6 +65,7 @@ final class TopologyCommandCodec {
             case Boot(int _, boolean alone) -> alone ? NODE_ID_LEVEL : FormatLevel.AUTHORITIES;
             case DeclareSingleReplicaQueue _ -> FormatLevel.TOOLS;
             case DeclarePlacedQueue _, RenameGroup _ -> FormatLevel.V0_3;
+            case ApplyChangeIf _ -> FormatLevel.V0_4;
             case ConnectionClosed _ -> FormatLevel.FIRST;
             case ApplyChange(int _, PutVhost vhost) ->
                     PutVhostCodec.hasDescriptionOnly(vhost)
@@ -90,6 +95,7 @@ final class TopologyCommandCodec {
             }
             case DeclareSingleReplicaQueue(int node, DeclareQueue queue) ->
                     CHANGE.write(out.number(DECLARE_SINGLE_REPLICA_QUEUE).number(node), queue);
+            case ApplyChangeIf change -> CHANGE_IF.write(out.number(APPLY_CHANGE_IF), change);
             case ApplyChange(int node, TopologyChange change) -> {
                 if (isNodeLocal(change)) {
                     out.number(DECLARE_NODE_LOCAL_QUEUE).number(node);
@@ -118,6 +124,7 @@ final class TopologyCommandCodec {
                             (int) in.number(),
                             FieldCodec.INT.readAll(in),
                             (DeclareQueue) CHANGE.read(in));
+            case APPLY_CHANGE_IF -> CHANGE_IF.read(in);
             case DECLARE_NODE_LOCAL_QUEUE -> new ApplyChange((int) in.number(), CHANGE.read(in));
             default -> throw new Check.InvariantViolation("Unknown topology command kind " + kind);
         };

@@ -73,11 +73,7 @@ record TopologyAdmission(StoreMemory memory) {
                                                                     .equals(bind.arguments()));
             case PutPolicy put ->
                     view.vhost(put.vhost()) instanceof VhostView vhost
-                            && vhost.policies().stream()
-                                    .anyMatch(
-                                            policy ->
-                                                    policy.name().equals(put.name())
-                                                            && policy.operator() == put.operator());
+                            && vhost.policy(put.name(), put.operator()) != null;
             case PutPermission put -> view.permission(put.user(), put.vhost()) != null;
             default -> true;
         };

@@ -1,7 +1,9 @@
 package io.mainstay.messaging.topology.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
@@ -135,7 +137,22 @@ public final class TopologyService implements Topology {
     public CompletableFuture<TopologyOutcome> change(TopologyChange request) {
         return request instanceof DeclareQueue queue
                 ? declareQueue(queue)
-                : validateAndPropose(request);
+                : validateAndPropose(request, () -> proposeValid(request));
+    }
+
+    @Override
+    public CompletableFuture<TopologyOutcome> changeIf(
+            WriteCondition condition, TopologyChange change) {
+        if (condition instanceof WriteCondition.Always) {
+            return change(change);
+        }
+        if (meta.acceptsFormatLevel(FormatLevel.V0_4)) {
+            return validateAndPropose(
+                    change,
+                    () -> propose(new TopologyCommand.ApplyChangeIf(condition, change), false));
+        }
+        // Until the upgrade is finalized, only the local view can decide.
+        return Topology.super.changeIf(condition, change);
     }
 
     private CompletableFuture<TopologyOutcome> declareQueue(DeclareQueue request) {
@@ -145,11 +162,13 @@ public final class TopologyService implements Topology {
             return CompletableFuture.completedFuture(conflict);
         }
         DeclareQueue normalized = ReplicasArgumentAlias.normalize(request, vhost);
-        return validateAndPropose(QueueRules.withDefaultType(normalized, vhost))
+        DeclareQueue typed = QueueRules.withDefaultType(normalized, vhost);
+        return validateAndPropose(typed, () -> proposeValid(typed))
                 .thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
     }
 
-    private CompletableFuture<TopologyOutcome> validateAndPropose(TopologyChange change) {
+    private CompletableFuture<TopologyOutcome> validateAndPropose(
+            TopologyChange change, Supplier<CompletableFuture<TopologyOutcome>> propose) {
         Rejected rejection = TopologyChangeRules.validate(change);
         if (rejection == null && change instanceof TopologyChange.PutPolicy policy) {
             rejection = QueueTierRules.validate(policy.definition(), tierUnavailable.get());
@@ -163,7 +182,7 @@ public final class TopologyService implements Topology {
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }
-        return admission.admit(change, view(), () -> proposeValid(change));
+        return admission.admit(change, view(), propose);
     }
 
     private CompletableFuture<TopologyOutcome> proposeValid(TopologyChange change) {

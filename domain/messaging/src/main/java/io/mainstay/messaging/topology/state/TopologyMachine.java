@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology.state;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.PersistentMap;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -37,6 +38,7 @@ import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChangeIf;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
@@ -177,6 +179,10 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                 switch (command) {
                     case ApplyChange(int node, TopologyChange change) ->
                             applyChange(offset, node, change);
+                    case ApplyChangeIf(WriteCondition condition, TopologyChange change) ->
+                            condition.holds(state.versionReplacedBy(change))
+                                    ? applyChange(offset, TopologyCommand.FIRST_NODE, change)
+                                    : TopologyOutcome.Rejected.CONDITION_FAILED;
                     case DeclareSingleReplicaQueue(int node, DeclareQueue request) ->
                             markChanged(
                                     request.vhost(),

@@ -2,6 +2,14 @@ package io.mainstay.messaging.topology.state;
 
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.ExchangeView.Routing;
+import io.mainstay.messaging.api.PolicyView;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyChange.PutPermission;
+import io.mainstay.messaging.api.TopologyChange.PutPolicy;
+import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
+import io.mainstay.messaging.api.TopologyChange.PutVhost;
+import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
+import io.mainstay.messaging.api.TopologyVersions;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
 import io.mainstay.messaging.api.UserLimit;
@@ -62,6 +70,38 @@ final class TopologyState {
 
     @Nullable VhostState vhost(String name) {
         return vhosts.get(name);
+    }
+
+    /// Like [TopologyVersions#replacedBy], for the state that no view shows yet.
+    @Nullable Long versionReplacedBy(TopologyChange change) {
+        return switch (change) {
+            case PutVhost put ->
+                    vhost(put.name()) instanceof VhostState vhost
+                            ? TopologyVersions.of(put.name(), vhost.profile())
+                            : null;
+            case PutPolicy put ->
+                    vhost(put.vhost()) instanceof VhostState vhost
+                                    && vhost.policies().find(put.name(), put.operator())
+                                            instanceof PolicyView policy
+                            ? TopologyVersions.of(policy)
+                            : null;
+            case PutPermission put ->
+                    permissions.get(new PermissionKey(put.user(), put.vhost()))
+                                    instanceof PermissionView permission
+                            ? TopologyVersions.of(permission)
+                            : null;
+            case PutVhostLimit put ->
+                    vhost(put.vhost()) instanceof VhostState vhost
+                                    && vhost.limits().get(put.limit()) instanceof Long max
+                            ? TopologyVersions.ofLimit(max)
+                            : null;
+            case PutUserLimit put ->
+                    userLimits.get(put.user()) instanceof EnumMap<UserLimit, Long> limits
+                                    && limits.get(put.limit()) instanceof Long max
+                            ? TopologyVersions.ofLimit(max)
+                            : null;
+            default -> null;
+        };
     }
 
     /// Adds a virtual host with the predeclared exchanges.

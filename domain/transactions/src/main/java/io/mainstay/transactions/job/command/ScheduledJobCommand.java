@@ -4,6 +4,7 @@ import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Since;
 import io.mainstay.common.codec.Tag;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.transactions.api.ScheduledJob;
 
@@ -32,4 +33,10 @@ public sealed interface ScheduledJobCommand {
     @Tag(4)
     @Since(FormatLevel.V0_4)
     record Rescheduled(String name, long dueMs, long nextMs) implements ScheduledJobCommand {}
+
+    /// Like [Put], if the condition holds for the job's [version][ScheduledJob#version]. Otherwise the
+    /// reply is `NotFound`.
+    @Tag(5)
+    @Since(FormatLevel.V0_4)
+    record PutIf(WriteCondition condition, ScheduledJob job) implements ScheduledJobCommand {}
 }

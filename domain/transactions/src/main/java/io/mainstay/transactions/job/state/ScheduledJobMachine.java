@@ -1,5 +1,6 @@
 package io.mainstay.transactions.job.state;
 
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.JobScheduler;
@@ -8,6 +9,7 @@ import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
+import io.mainstay.transactions.job.command.ScheduledJobCommand.PutIf;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Remove;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Rescheduled;
 
@@ -24,11 +26,19 @@ public final class ScheduledJobMachine
         return Applied.of(
                 switch (command) {
                     case Put(ScheduledJob job) -> set(job);
+                    case PutIf(WriteCondition condition, ScheduledJob job) -> setIf(condition, job);
                     case Remove(String name) ->
                             remove(name) ? new TableReply.Done() : new TableReply.NotFound();
                     case Fired fired -> recordRun(fired);
                     case Rescheduled moved -> reschedule(moved);
                 });
+    }
+
+    private TableReply setIf(WriteCondition condition, ScheduledJob job) {
+        ScheduledJob current = find(job.name());
+        return condition.holds(current == null ? null : current.version())
+                ? set(job)
+                : new TableReply.NotFound();
     }
 
     private TableReply set(ScheduledJob job) {

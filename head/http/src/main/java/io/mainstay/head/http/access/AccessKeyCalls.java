@@ -2,6 +2,7 @@ package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessKeys;
+import io.mainstay.access.api.AccessVersions;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -30,6 +31,12 @@ record AccessKeyCalls(AccessControl access, AccessKeys keys) {
                         ResponseType.pageOf(AccessKeyJson.class),
                         this::list),
                 new AdminRoute(
+                        HttpMethod.GET,
+                        KEY,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(AccessKeyJson.class),
+                        this::show),
+                new AdminRoute(
                         HttpMethod.PUT,
                         KEY,
                         AdminPermission.ADMINISTER,
@@ -53,18 +60,25 @@ record AccessKeyCalls(AccessControl access, AccessKeys keys) {
         ListPager.of(AccessKeyJson.class, AccessKeyJson::id).respond(request, found);
     }
 
+    private void show(AdminRequest request) {
+        String id = request.pathParam(0);
+        if (keys.find(id) instanceof AccessKeys.Credential found) {
+            request.setVersion(AccessVersions.of(found.key()));
+            request.respond(200, AccessKeyJson.of(found.key()));
+        } else {
+            request.respondError(404, "NOT_FOUND", "access key " + id + " not found", "");
+        }
+    }
+
     private void put(AdminRequest request, JsonRequestBody body) throws BadRequestException {
         String id = request.pathParam(0);
         String user = body.requiredString("user");
         String requested = body.string("secret");
         body.rejectUnknownFields();
-        if (request.isCreateOnly() && keys.find(id) != null) {
-            UserChangeResponses.respondExists(request, "access key " + id + " already exists");
-            return;
-        }
         String secret = requested == null ? access.newToken() : requested;
         String generated = requested == null ? secret : null;
-        keys.put(
+        keys.putIf(
+                request.condition(),
                 id,
                 user,
                 secret,

@@ -5,7 +5,6 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
-import io.mainstay.access.api.UserInfo;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
@@ -138,27 +137,23 @@ final class CredentialCalls {
     private void putToken(AdminRequest request) {
         String name = request.pathParam(0);
         String label = request.pathParam(1);
-        UserInfo user = access.user(name).orElse(null);
-        if (user != null && request.isCreateOnly() && user.tokens().contains(label)) {
-            UserChangeResponses.respondExists(
-                    request, "user " + name + " already has a token named " + label);
-            return;
-        }
         request.readBody(
                 BODY_BYTES,
                 body -> {
                     body.rejectUnknownFields();
                     String token = access.newToken();
-                    access.putToken(
-                            name,
-                            label,
-                            token,
-                            UserChangeResponses.responder(
-                                    request,
-                                    "token " + label + " of " + name,
-                                    200,
-                                    revision ->
-                                            new CreatedTokenJson(name, label, token, revision)));
+                    access.when(request.condition())
+                            .putToken(
+                                    name,
+                                    label,
+                                    token,
+                                    UserChangeResponses.responder(
+                                            request,
+                                            "token " + label + " of " + name,
+                                            200,
+                                            revision ->
+                                                    new CreatedTokenJson(
+                                                            name, label, token, revision)));
                 });
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessVersions;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Quota;
@@ -96,7 +97,7 @@ final class NamespaceCalls {
                         request,
                         access.namespaces().stream()
                                 .filter(request.principal()::canAccess)
-                                .map(name -> toJson(name, users, null))
+                                .map(name -> toJson(name, quotasOf(name), users, null))
                                 .toList());
     }
 
@@ -105,9 +106,12 @@ final class NamespaceCalls {
             String name = request.pathParam(0);
             Consumer<Map<String, Long>> response =
                     request.onLoop(
-                            counts ->
-                                    request.respond(
-                                            200, toJson(name, usersByHome(request), counts)));
+                            counts -> {
+                                Map<Quota, Long> quotas = quotasOf(name);
+                                request.setVersion(AccessVersions.ofNamespace(quotas));
+                                request.respond(
+                                        200, toJson(name, quotas, usersByHome(request), counts));
+                            });
             usage.of(name).exceptionally(_ -> usage.withoutGroups(name)).thenAccept(response);
         }
     }
@@ -123,17 +127,25 @@ final class NamespaceCalls {
                 : null;
     }
 
-    private NamespaceQuotasJson toJson(
-            String name,
-            @Nullable Map<String, List<String>> users,
-            @Nullable Map<String, Long> counts) {
-        Map<String, Long> quotas = new LinkedHashMap<>();
+    /// Returns the quotas that are set.
+    private Map<Quota, Long> quotasOf(String name) {
+        Map<Quota, Long> quotas = new EnumMap<>(Quota.class);
         for (Quota kind : Quota.values()) {
             long limit = access.quota(name, kind);
             if (limit != Quota.UNLIMITED) {
-                quotas.put(kind.externalName(), limit);
+                quotas.put(kind, limit);
             }
         }
+        return quotas;
+    }
+
+    private static NamespaceQuotasJson toJson(
+            String name,
+            Map<Quota, Long> limits,
+            @Nullable Map<String, List<String>> users,
+            @Nullable Map<String, Long> counts) {
+        Map<String, Long> quotas = new LinkedHashMap<>();
+        limits.forEach((kind, limit) -> quotas.put(kind.externalName(), limit));
         return new NamespaceQuotasJson(
                 name, users == null ? null : users.getOrDefault(name, List.of()), quotas, counts);
     }
@@ -148,19 +160,15 @@ final class NamespaceCalls {
                         quotas.put(parseKind(quota.getKey()), parseLimit(quota));
                     }
                     body.rejectUnknownFields();
-                    if (access.hasNamespace(name) && request.isCreateOnly()) {
-                        UserChangeResponses.respondExists(
-                                request, "namespace " + name + " already exists");
-                    } else {
-                        access.putNamespace(
-                                name,
-                                quotas,
-                                UserChangeResponses.responder(
-                                        request,
-                                        "namespace " + name + " with quotas " + quotas,
-                                        200,
-                                        ChangedJson::new));
-                    }
+                    access.when(request.condition())
+                            .putNamespace(
+                                    name,
+                                    quotas,
+                                    UserChangeResponses.responder(
+                                            request,
+                                            "namespace " + name + " with quotas " + quotas,
+                                            200,
+                                            ChangedJson::new));
                 });
     }
 

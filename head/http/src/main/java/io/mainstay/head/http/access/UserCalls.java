@@ -1,10 +1,12 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessVersions;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -89,6 +91,7 @@ final class UserCalls {
     private void show(AdminRequest request) {
         Optional<UserInfo> user = access.user(request.pathParam(0));
         if (user.isPresent()) {
+            request.setVersion(AccessVersions.of(user.get()));
             request.respond(200, UserJson.of(user.get()));
         } else {
             respondNotFound(request);
@@ -105,11 +108,13 @@ final class UserCalls {
                     String home = body.string("home");
                     body.rejectUnknownFields();
                     UserInfo existing = access.user(request.pathParam(0)).orElse(null);
-                    if (existing == null) {
+                    // The local view selects the command and supplies omitted fields, so the
+                    // condition must hold for it too.
+                    WriteCondition condition = request.condition();
+                    if (!condition.holds(existing == null ? null : AccessVersions.of(existing))) {
+                        request.rejectCondition(condition, "user " + request.pathParam(0));
+                    } else if (existing == null) {
                         add(request, role, password, namespaces, home);
-                    } else if (request.isCreateOnly()) {
-                        UserChangeResponses.respondExists(
-                                request, "user " + existing.name() + " already exists");
                     } else if (home != null) {
                         updateWithHome(request, existing, role, password, namespaces, home);
                     } else {
@@ -156,11 +161,12 @@ final class UserCalls {
                                         closed,
                                         generated,
                                         revision));
+        AccessControl conditional = access.when(request.condition());
         if (home.equals(NamespaceName.DEFAULT)) {
-            access.putUser(name, role, namespaces, password, response);
+            conditional.putUser(name, role, namespaces, password, response);
         } else {
             requireRightsInHome(home, namespaces);
-            access.putUser(name, role, namespaces, home, password, response);
+            conditional.putUser(name, role, namespaces, home, password, response);
         }
     }
 
@@ -195,15 +201,17 @@ final class UserCalls {
             @Nullable List<String> namespaces)
             throws BadRequestException {
         String name = existing.name();
+        AccessControl conditional = access.when(request.condition());
         if (namespaces != null) {
             updateWithNamespaces(request, name, role, password, namespaces);
         } else if (role != null && password != null) {
             String description = "user " + name + " = " + role + " with a new password";
-            access.putUser(name, role, password, responder(request, name, description));
+            conditional.putUser(name, role, password, responder(request, name, description));
         } else if (role != null) {
-            access.changeRole(name, role, responder(request, name, "user " + name + " = " + role));
+            conditional.changeRole(
+                    name, role, responder(request, name, "user " + name + " = " + role));
         } else if (password != null) {
-            access.changePassword(
+            conditional.changePassword(
                     name, password, responder(request, name, "new password of " + name));
         } else {
             throw new BadRequestException(
@@ -228,8 +236,9 @@ final class UserCalls {
                         requestedNamespaces,
                         role == Role.ADMIN ? List.of() : existing.namespaces());
         requireRightsInHome(home, namespaces);
+        AccessControl conditional = access.when(request.condition());
         if (requestedRole == null && password == null && requestedNamespaces == null) {
-            access.changeHome(
+            conditional.changeHome(
                     name, home, responder(request, name, "user " + name + homeSuffix(home)));
         } else {
             String description =
@@ -240,7 +249,7 @@ final class UserCalls {
                             + namespaceSuffix(namespaces)
                             + homeSuffix(home)
                             + (password == null ? "" : " and a new password");
-            access.putUser(
+            conditional.putUser(
                     name, role, namespaces, home, password, responder(request, name, description));
         }
     }
@@ -252,15 +261,17 @@ final class UserCalls {
             @Nullable String password,
             List<String> namespaces)
             throws BadRequestException {
+        AccessControl conditional = access.when(request.condition());
         String scope = namespaces.isEmpty() ? " in all namespaces" : namespaceSuffix(namespaces);
         if (role != null && password != null) {
             String description = "user " + name + " = " + role + scope + " with a new password";
-            access.putUser(name, role, namespaces, password, responder(request, name, description));
+            conditional.putUser(
+                    name, role, namespaces, password, responder(request, name, description));
         } else if (role != null) {
             String description = "user " + name + " = " + role + scope;
-            access.changeRole(name, role, namespaces, responder(request, name, description));
+            conditional.changeRole(name, role, namespaces, responder(request, name, description));
         } else if (password == null) {
-            access.changeNamespaces(
+            conditional.changeNamespaces(
                     name, namespaces, responder(request, name, "user " + name + scope));
         } else {
             throw new BadRequestException(

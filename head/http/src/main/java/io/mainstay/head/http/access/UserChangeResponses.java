@@ -11,11 +11,6 @@ final class UserChangeResponses {
 
     private UserChangeResponses() {}
 
-    static void respondExists(AdminRequest request, String message) {
-        request.respondError(
-                412, "exists", message, "the same request without If-None-Match, which updates it");
-    }
-
     /// Returns a callback that writes the outcome to the audit log and, on success, responds with
     /// the body that `body` builds from the revision.
     static Consumer<Result<Long>> responder(

@@ -3,6 +3,7 @@ package io.mainstay.head.http.coordination;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.SharedCaches.LookupResult;
@@ -107,6 +108,7 @@ final class CacheCalls {
         if (found == null) {
             request.respondError(404, "not-cached", "key not found in the cache", "");
         } else {
+            request.setVersion(found.version());
             request.respond(200, new CachedValueJson(found.value()));
         }
     }
@@ -179,16 +181,19 @@ final class CacheCalls {
                     }
                     coordination
                             .caches()
-                            .put(
+                            .putIf(
+                                    request.condition(),
                                     request.pathParam(0),
                                     request.pathParam(1),
                                     token,
                                     text,
                                     ttlMs,
-                                    request.onLoop(
-                                            stored ->
-                                                    request.respond(200, new StoredJson(stored))));
+                                    request.onLoop(result -> respondStored(request, result)));
                 });
+    }
+
+    private static void respondStored(AdminRequest request, Result<Boolean> result) {
+        request.respondTo(result, stored -> request.respond(200, new StoredJson(stored)));
     }
 
     private static void remove(AdminRequest request, Coordination coordination)

@@ -9,6 +9,7 @@ import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyVersions;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostView;
@@ -17,6 +18,7 @@ import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 
 /// Manages virtual host and user limits under `/api/v1/messaging`, using RabbitMQ's limit names.
@@ -43,6 +45,12 @@ final class LimitCalls {
                         ResponseType.pageOf(VhostLimitJson.class),
                         LimitCalls::listVhostLimits),
                 support.route(
+                        HttpMethod.GET,
+                        VHOST_LIMIT,
+                        MessagingCallSupport.MONITOR,
+                        ResponseType.of(VhostLimitJson.class),
+                        LimitCalls::showVhostLimit),
+                support.route(
                         HttpMethod.PUT,
                         VHOST_LIMIT,
                         AdminPermission.ADMINISTER,
@@ -60,6 +68,12 @@ final class LimitCalls {
                         AdminPermission.ADMINISTER,
                         ResponseType.pageOf(UserLimitJson.class),
                         LimitCalls::listUserLimits),
+                support.route(
+                        HttpMethod.GET,
+                        USER_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(UserLimitJson.class),
+                        LimitCalls::showUserLimit),
                 support.route(
                         HttpMethod.PUT,
                         USER_LIMIT,
@@ -105,6 +119,36 @@ final class LimitCalls {
         ListPager.of(UserLimitJson.class, UserLimitJson::user).respond(request, items);
     }
 
+    private static void showVhostLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String name = request.pathParam(0);
+        BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+        if (!guard.authorizeAccess(name)) {
+            return;
+        }
+        VhostLimit limit = parseVhostLimit(request);
+        if (guard.view().vhost(name) instanceof VhostView vhost
+                && vhost.limits().get(limit) instanceof Long max) {
+            request.setVersion(TopologyVersions.ofLimit(max));
+            request.respond(200, new VhostLimitJson(name, limit.key(), max));
+        } else {
+            MessagingCallSupport.respondNotFound(request, "limit " + limit.key() + " of " + name);
+        }
+    }
+
+    private static void showUserLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String user = request.pathParam(0);
+        UserLimit limit = parseUserLimit(request);
+        if (messaging.topology().view().userLimits().getOrDefault(user, Map.of()).get(limit)
+                instanceof Long max) {
+            request.setVersion(TopologyVersions.ofLimit(max));
+            request.respond(200, new UserLimitJson(user, limit.key(), max));
+        } else {
+            MessagingCallSupport.respondNotFound(request, "limit " + limit.key() + " of " + user);
+        }
+    }
+
     private static void putVhostLimit(AdminRequest request, Messaging messaging)
             throws BadRequestException {
         String vhost = request.pathParam(0);
@@ -144,7 +188,7 @@ final class LimitCalls {
                         throw new BadRequestException(
                                 "most", "field 'most' is missing", "0 or more");
                     }
-                    MessagingCallSupport.change(
+                    MessagingCallSupport.put(
                             request, messaging, change.apply(max), description + " = " + max);
                 });
     }

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -163,7 +164,19 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
 
     static void change(
             AdminRequest request, Messaging messaging, TopologyChange change, String description) {
-        change(request, messaging, change, description, "");
+        change(request, messaging, WriteCondition.ALWAYS, change, description, "");
+    }
+
+    /// Like [#change], but responds with 412 unless the request's condition holds.
+    static void put(
+            AdminRequest request, Messaging messaging, TopologyChange change, String description)
+            throws BadRequestException {
+        change(request, messaging, request.condition(), change, description, "");
+    }
+
+    /// Responds with 404 to the GET of one resource.
+    static void respondNotFound(AdminRequest request, String description) {
+        request.respondError(404, "NOT_FOUND", description + " not found", "");
     }
 
     /// Like [#change], but responds with 404 and `notFoundMessage` if there was nothing to remove.
@@ -173,12 +186,19 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             TopologyChange change,
             String description,
             String notFoundMessage) {
-        change(request, messaging, change, "removal of " + description, notFoundMessage);
+        change(
+                request,
+                messaging,
+                WriteCondition.ALWAYS,
+                change,
+                "removal of " + description,
+                notFoundMessage);
     }
 
     private static void change(
             AdminRequest request,
             Messaging messaging,
+            WriteCondition condition,
             TopologyChange change,
             String description,
             String notFoundMessage) {
@@ -197,6 +217,10 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                                         request.respondError(404, "NOT_FOUND", notFoundMessage, "");
                                     }
                                 }
+                                case TopologyOutcome.Rejected rejected
+                                        when rejected.equals(
+                                                TopologyOutcome.Rejected.CONDITION_FAILED) ->
+                                        request.rejectCondition(condition, "the resource");
                                 case TopologyOutcome.Rejected(var reason, String message) ->
                                         respondRejected(request, reason, message);
                                 case TopologyOutcome.Unknown(String message) ->
@@ -209,7 +233,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                         });
         messaging
                 .topology()
-                .change(change)
+                .changeIf(condition, change)
                 .thenAccept(
                         outcome -> {
                             AdminAuditLog.log(

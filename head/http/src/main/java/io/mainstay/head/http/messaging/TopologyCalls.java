@@ -1,6 +1,7 @@
 package io.mainstay.head.http.messaging;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -11,8 +12,11 @@ import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyVersions;
+import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
@@ -69,6 +73,13 @@ final class TopologyCalls {
                         MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(VhostSummaryJson.class),
                         TopologyCalls::listVhosts));
+        routes.add(
+                support.route(
+                        HttpMethod.GET,
+                        vhost,
+                        MessagingCallSupport.MONITOR,
+                        ResponseType.of(VhostSummaryJson.class),
+                        TopologyCalls::showVhost));
         routes.add(
                 support.route(
                         HttpMethod.PUT,
@@ -160,6 +171,13 @@ final class TopologyCalls {
                         TopologyCalls::listPolicies));
         routes.add(
                 support.vhostRoute(
+                        HttpMethod.GET,
+                        policy,
+                        MessagingCallSupport.MONITOR,
+                        ResponseType.of(PolicySummaryJson.class),
+                        TopologyCalls::showPolicy));
+        routes.add(
+                support.vhostRoute(
                         HttpMethod.PUT,
                         policy,
                         MessagingCallSupport.OPERATE,
@@ -189,6 +207,13 @@ final class TopologyCalls {
                         ResponseType.pageOf(PermissionSummaryJson.class),
                         TopologyCalls::listPermissions));
         routes.add(
+                support.route(
+                        HttpMethod.GET,
+                        permission,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(PermissionSummaryJson.class),
+                        TopologyCalls::showPermission));
+        routes.add(
                 support.vhostRoute(
                         HttpMethod.PUT,
                         permission,
@@ -208,7 +233,7 @@ final class TopologyCalls {
                                             body.rejectUnknownFields();
                                             if (MessagingCallSupport.requireUser(
                                                     request, access, request.pathParam(0))) {
-                                                MessagingCallSupport.change(
+                                                MessagingCallSupport.put(
                                                         request,
                                                         messaging,
                                                         put,
@@ -257,6 +282,47 @@ final class TopologyCalls {
                         messaging.topology().view().permissions().stream()
                                 .map(PermissionSummaryJson::of)
                                 .toList());
+    }
+
+    private static void showVhost(AdminRequest request, Messaging messaging) {
+        String name = request.pathParam(0);
+        BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+        if (!guard.authorizeAccess(name)) {
+            return;
+        }
+        if (guard.view().vhost(name) instanceof VhostView vhost) {
+            request.setVersion(TopologyVersions.of(name, vhost.profile()));
+            request.respond(200, VhostSummaryJson.of(vhost));
+        } else {
+            MessagingCallSupport.respondNotFound(request, "virtual host " + name);
+        }
+    }
+
+    private static void showPolicy(AdminRequest request, Messaging messaging, VhostView vhost)
+            throws BadRequestException {
+        String name = request.pathParam(0);
+        boolean operator = request.queryFlag("operator");
+        if (vhost.policy(name, operator) instanceof PolicyView policy) {
+            request.setVersion(TopologyVersions.of(policy));
+            request.respond(200, PolicySummaryJson.of(policy));
+        } else {
+            MessagingCallSupport.respondNotFound(
+                    request, (operator ? "operator policy " : "policy ") + name);
+        }
+    }
+
+    private static void showPermission(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String user = request.pathParam(0);
+        String vhost = MessagingCallSupport.vhostName(request);
+        if (messaging.topology().view().permission(user, vhost)
+                instanceof PermissionView permission) {
+            request.setVersion(TopologyVersions.of(permission));
+            request.respond(200, PermissionSummaryJson.of(permission));
+        } else {
+            MessagingCallSupport.respondNotFound(
+                    request, "permissions of user " + user + " in virtual host " + vhost);
+        }
     }
 
     private static void showExchange(AdminRequest request, Messaging messaging, VhostView vhost) {
@@ -349,7 +415,7 @@ final class TopologyCalls {
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
                 body ->
-                        MessagingCallSupport.change(
+                        MessagingCallSupport.put(
                                 request,
                                 messaging,
                                 parsePolicy(vhost, name, body),
@@ -390,13 +456,19 @@ final class TopologyCalls {
             AdminRequest request, Messaging messaging, String description, @Nullable String type)
             throws BadRequestException {
         String name = request.pathParam(0);
-        VhostProfile profile =
-                VhostProfile.of(messaging.topology().view().vhost(name))
-                        .withDescription(description);
+        VhostView current = messaging.topology().view().vhost(name);
+        // Omitted fields come from the local view, which must therefore have the expected version.
+        if (request.condition() instanceof WriteCondition.IfVersion expected
+                && !expected.holds(
+                        current == null ? null : TopologyVersions.of(name, current.profile()))) {
+            request.rejectCondition(expected, "virtual host " + name);
+            return;
+        }
+        VhostProfile profile = VhostProfile.of(current).withDescription(description);
         if (type != null) {
             profile = profile.withDefaultQueueType(parseQueueType(type));
         }
-        MessagingCallSupport.change(
+        MessagingCallSupport.put(
                 request,
                 messaging,
                 new TopologyChange.PutVhost(name, profile),

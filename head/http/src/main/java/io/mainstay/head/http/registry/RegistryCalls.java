@@ -200,6 +200,7 @@ final class RegistryCalls {
         InstanceKey key = key(request);
         Optional<RegisteredInstance> instance = registry.instance(key);
         if (instance.isPresent()) {
+            request.setVersion(instance.get().revision());
             registry.leases(
                     key.namespace(),
                     key.service(),
@@ -221,7 +222,8 @@ final class RegistryCalls {
                 RegistrationBodyParser.MAX_BYTES,
                 body -> {
                     InstanceRegistration registration = RegistrationBodyParser.parse(key, body);
-                    registry.register(
+                    registry.registerIf(
+                            request.condition(),
                             registration,
                             origin(request),
                             responder(request, "registration of " + registration.key()));

@@ -198,17 +198,20 @@ public record AdminRequest(
         return "*".equals(http.getHeader("If-None-Match"));
     }
 
-    /// Returns the condition of a write: `If-None-Match: *`, or `If-Match` with the value of [#setVersion].
+    /// Returns the condition of a write: `If-None-Match: *`, or `If-Match` with `*` or the value of [#setVersion].
     public WriteCondition condition() throws BadRequestException {
         String match = http.getHeader("If-Match");
         if (match == null) {
             return isCreateOnly() ? new WriteCondition.IfAbsent() : WriteCondition.ALWAYS;
         }
+        if (match.equals("*") && !isCreateOnly()) {
+            return new WriteCondition.IfPresent();
+        }
         if (isCreateOnly() || !match.matches("\"[0-9a-f]{16}\"")) {
             throw new BadRequestException(
                     "If-Match",
                     "If-Match has an invalid value: '" + match + "'",
-                    "the resource's ETag, without If-None-Match");
+                    "the resource's ETag or *, without If-None-Match");
         }
         return new WriteCondition.IfVersion(HexFormat.fromHexDigitsToLong(match, 1, 17));
     }
@@ -267,17 +270,26 @@ public record AdminRequest(
     public <T> void respondTo(Result<T> result, Consumer<T> onApplied) {
         switch (result) {
             case Result.Applied(T value) -> onApplied.accept(value);
-            case Result.Rejected(var reason, String message) ->
+            case Result.Rejected(WriteCondition.Failure failure, String message) ->
                     respondError(
-                            reason instanceof WriteCondition.Failure
-                                    ? 412
-                                    : statusOf(reason.kind()),
-                            reason.code(),
+                            412,
+                            failure.code(),
                             message,
-                            "");
+                            failure == WriteCondition.Failure.EXISTS
+                                    ? "the same request without If-None-Match, which updates it"
+                                    : "");
+            case Result.Rejected(var reason, String message) ->
+                    respondError(statusOf(reason.kind()), reason.code(), message, "");
             case Result.Unknown(String message) ->
                     respondError(503, "UNKNOWN", message, "a retry of the same request");
         }
+    }
+
+    /// Responds with 412 to a write whose [#condition] does not hold.
+    ///
+    /// @param description names the resource
+    public void rejectCondition(WriteCondition condition, String description) {
+        respondTo(condition.rejection(description), _ -> {});
     }
 
     /// Like [#respondTo(Result,Consumer)], for a route that has its own error code for a missing resource.

@@ -4,6 +4,7 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.common.Result;
+import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -46,6 +47,12 @@ record JobCalls(
                         ResponseType.pageOf(JobJson.class),
                         JobCalls::list),
                 route(
+                        HttpMethod.GET,
+                        "/{job}",
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.JOB),
+                        ResponseType.of(JobJson.class),
+                        JobCalls::show),
+                route(
                         HttpMethod.PUT,
                         "/{job}",
                         AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.JOB),
@@ -87,6 +94,22 @@ record JobCalls(
                                 .respond(request, jobs.stream().map(JobJson::of).toList()));
     }
 
+    private static void show(JobScheduler service, AdminRequest request) {
+        String name = request.pathParam(0);
+        request.whenDone(
+                service.all(),
+                jobs -> {
+                    for (ScheduledJob job : jobs) {
+                        if (job.name().equals(name)) {
+                            request.setVersion(job.version());
+                            request.respond(200, JobJson.of(job));
+                            return;
+                        }
+                    }
+                    request.respondError(404, "no-job", "job " + name + " not found", "");
+                });
+    }
+
     private void put(JobScheduler service, AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
@@ -104,7 +127,10 @@ record JobCalls(
                                     "");
                     body.rejectUnknownFields();
                     if (authorizeQueueTarget(request, job.target())) {
-                        service.put(job, auditedResponder(request, "job " + job.name()));
+                        service.putIf(
+                                request.condition(),
+                                job,
+                                auditedResponder(request, "job " + job.name()));
                     }
                 });
     }
@@ -156,7 +182,8 @@ record JobCalls(
         String name = request.pathParam(0);
         if (outcome.isRejectedAs(Result.Kind.NOT_FOUND)) {
             request.respondError(404, "no-job", "job not found: '" + name + "'", "");
-        } else if (outcome instanceof Result.Rejected(var reason, String message)) {
+        } else if (outcome instanceof Result.Rejected(var reason, String message)
+                && !(reason instanceof WriteCondition.Failure)) {
             request.respondError(AdminRequest.statusOf(reason.kind()), "refused", message, "");
         } else {
             request.respondTo(outcome, _ -> request.respond(200, new NamedJson(name)));
