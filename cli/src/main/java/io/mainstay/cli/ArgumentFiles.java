@@ -1,5 +1,7 @@
 package io.mainstay.cli;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -18,7 +20,7 @@ import java.util.Set;
 
 /// Replaces an argument `@FILE` with the words in that file, unless the argument is data.
 ///
-/// An argument is data if it is the value of an option, fills a parameter of its command, or
+/// An argument is data if it is the value of a command's own option, fills one of its parameters, or
 /// follows `--`. The same rule applies to the words in a file. picocli's own expansion runs before
 /// it knows the role of an argument, and would replace a message body such as `@alice`.
 final class ArgumentFiles {
@@ -30,7 +32,10 @@ final class ArgumentFiles {
 
     private CommandSpec command;
     private int parameterIndex;
-    private boolean expectsValue;
+
+    /// The option whose value is the next argument.
+    private @Nullable OptionSpec awaitingValue;
+
     private boolean optionsEnded;
 
     private ArgumentFiles(CommandSpec root) {
@@ -52,12 +57,19 @@ final class ArgumentFiles {
     }
 
     private void add(String argument) {
-        if (expectsValue || optionsEnded) {
-            expectsValue = false;
+        OptionSpec option = awaitingValue;
+        if (option != null
+                && CommonOptions.of(option) != null
+                && argument.startsWith("@")
+                && expand(new File(argument.substring(1)))) {
+            return;
+        }
+        if (option != null || optionsEnded) {
+            awaitingValue = null;
         } else if (argument.equals("--")) {
             optionsEnded = true;
         } else if (argument.startsWith("-") && argument.length() > 1) {
-            expectsValue = isFollowedByValue(argument);
+            awaitingValue = followedByValue(argument);
         } else if (command.subcommands().get(argument) instanceof CommandLine subcommand) {
             command = subcommand.getCommandSpec();
             parameterIndex = 0;
@@ -70,18 +82,20 @@ final class ArgumentFiles {
         expanded.add(argument);
     }
 
+    /// Returns the option that takes the next argument as its value, if any.
+    ///
     /// @param argument an option, or several short ones such as `-qn`
-    private boolean isFollowedByValue(String argument) {
+    private @Nullable OptionSpec followedByValue(String argument) {
         if (command.optionsMap().get(argument) instanceof OptionSpec option) {
-            return option.arity().min() > 0;
+            return option.arity().min() > 0 ? option : null;
         }
         for (int i = 1; i < argument.length(); i++) {
             OptionSpec option = command.posixOptionsMap().get(argument.charAt(i));
             if (option == null || option.arity().min() > 0) {
-                return option != null && i == argument.length() - 1;
+                return i == argument.length() - 1 ? option : null;
             }
         }
-        return false;
+        return null;
     }
 
     /// Returns false if the file cannot be expanded. The parser then rejects the argument.

@@ -47,7 +47,7 @@ class ArgumentFilesTest {
                 "cache set products 4711 DATA",
                 "cache set products --seconds 5 DATA lamp",
                 "queue show DATA",
-                "queue list --token DATA",
+                "queue list --vhost DATA",
                 "vhost create shop --description DATA",
                 "user update ann -n DATA",
                 "filter add seen first DATA",
@@ -72,10 +72,17 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void fileExpandsAsTheValueOfACommonOption() throws IOException {
+        assertThat(values("queue", "list", "--token", file("token", "secret\n")))
+                .containsExactly("secret");
+        assertThat(values("queue", "list", "--user", "@alice")).containsExactly("@alice");
+    }
+
+    @Test
     void dataInAFileIsLiteral() throws IOException {
         String data = file("words", "replaced");
 
-        assertThat(values("queue", "list", file("options", "--token " + data)))
+        assertThat(values("queue", "list", file("options", "--vhost " + data)))
                 .containsExactly(data);
     }
 

@@ -25,7 +25,8 @@ public final class CommandReferencePage {
 
                 mainstay queue show orders @production.args
 
-            The value of an option, a parameter and everything after `--` are literal: `mainstay publish orders @alice` sends `@alice`.
+            The value of a common option may be a file too: `--token @token.txt`.
+            The value of any other option, a parameter and everything after `--` are literal: `mainstay publish orders @alice` sends `@alice`.
             A command with an omitted optional parameter, or with any number of them, takes `@FILE` as that parameter.
             """;
 
