@@ -3,6 +3,7 @@ package io.mainstay.cli;
 import picocli.CommandLine;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// The subjects by which `mainstay --help` and the command reference group the top-level commands.
@@ -14,7 +15,7 @@ public enum CommandSubject {
             "Queues",
             "queue exchange binding vhost policy connection definitions publish peek consume tail"),
     TOPICS("Topics", "topic group rocketmq"),
-    TRANSACTIONS("Transactions and jobs", "transaction job"),
+    TRANSACTIONS("Transactions and jobs", "transaction"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
     REDIS("Redis", "redis"),
     SECURITY("Security", "user permission access team namespace"),
@@ -38,6 +39,11 @@ public enum CommandSubject {
         for (String name : commands.split(" ", -1)) {
             CommandLine command = root.getSubcommands().get(name);
             if (command != null) {
+                found.add(command);
+            }
+        }
+        for (CommandLine command : new LinkedHashSet<>(root.getSubcommands().values())) {
+            if (command.getCommand() instanceof CommandGroup group && group.subject() == this) {
                 found.add(command);
             }
         }

@@ -1,9 +1,9 @@
 package io.mainstay.cli;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -18,29 +18,28 @@ public final class CommandTree {
     private static final Map<String, String> VERB_ALIASES =
             Map.of("list", "ls", "show", "describe", "create", "add", "delete", "remove");
 
-    /// The commands whose arguments are record data, in which picocli must not expand `@file`.
-    private static final List<String> LITERAL_COMMANDS =
-            List.of("topic produce ", "topic consume ", "topic tail ");
-
     private final CommandLine root;
     private final List<String> arguments;
+    private final Map<String, List<Subcommand>> extensions = new HashMap<>();
 
     /// @param arguments the command line, whose first words select the command; empty for all
     public CommandTree(CommandLine root, List<String> arguments) {
         this.root = root;
         this.arguments = arguments;
-        root.setExpandAtFiles(
-                LITERAL_COMMANDS.stream().noneMatch(String.join(" ", arguments)::startsWith));
+    }
+
+    /// Gives a command that is added later further subcommands, from another module.
+    public CommandTree extend(String name, Class<?>... subcommands) {
+        extensions.put(name, annotated(subcommands));
+        return this;
     }
 
     /// @param name must match the name in the annotation of `command`
-    /// @param extraSubcommands subcommands from another module, after those in [Subcommands]
-    public CommandTree add(String name, Supplier<Object> command, Class<?>... extraSubcommands) {
+    public CommandTree add(String name, Supplier<Object> command) {
         if (arguments.isEmpty() || arguments.getFirst().equals(name)) {
-            Object created = command.get();
-            List<Class<?>> subcommands = subcommandsOf(created.getClass());
-            subcommands.addAll(List.of(extraSubcommands));
-            CommandLine line = new CommandLine(created);
+            CommandLine line = new CommandLine(command.get());
+            List<Subcommand> subcommands = new ArrayList<>(subcommandsOf(line));
+            subcommands.addAll(extensions.getOrDefault(name, List.of()));
             root.addSubcommand(name, line);
             addSubcommands(line, subcommands, 1);
         }
@@ -49,42 +48,52 @@ public final class CommandTree {
 
     /// Adds the subcommand that the argument at `index` names. If it names none, adds all of them,
     /// for the help and for suggestions.
-    private void addSubcommands(CommandLine parent, List<Class<?>> types, int index) {
+    private void addSubcommands(CommandLine parent, List<Subcommand> subcommands, int index) {
         if (index < arguments.size()) {
-            for (Class<?> type : types) {
-                if (namesOf(type).contains(arguments.get(index))) {
-                    addSubcommand(parent, type, index + 1);
+            for (Subcommand subcommand : subcommands) {
+                if (namesOf(subcommand).contains(arguments.get(index))) {
+                    addSubcommand(parent, subcommand, index + 1);
                     return;
                 }
             }
         }
-        for (Class<?> type : types) {
-            addSubcommand(parent, type, arguments.size());
+        for (Subcommand subcommand : subcommands) {
+            addSubcommand(parent, subcommand, arguments.size());
         }
     }
 
-    private void addSubcommand(CommandLine parent, Class<?> type, int nextIndex) {
-        List<String> names = namesOf(type);
-        CommandLine child = new CommandLine(type);
+    private void addSubcommand(CommandLine parent, Subcommand subcommand, int nextIndex) {
+        List<String> names = namesOf(subcommand);
+        CommandLine child = subcommand.build();
         child.getCommandSpec().aliases(names.subList(1, names.size()).toArray(new String[0]));
         parent.addSubcommand(names.getFirst(), child);
-        addSubcommands(child, subcommandsOf(type), nextIndex);
+        addSubcommands(child, subcommandsOf(child), nextIndex);
     }
 
-    private static List<Class<?>> subcommandsOf(Class<?> type) {
+    private static List<Subcommand> subcommandsOf(CommandLine parent) {
+        Class<?> type = parent.getCommandSpec().userObject().getClass();
+        if (CommandGroup.class.isAssignableFrom(type)) {
+            return parent.<CommandGroup>getCommand().subcommands();
+        }
         Subcommands declared = type.getAnnotation(Subcommands.class);
-        return declared == null ? new ArrayList<>() : new ArrayList<>(List.of(declared.value()));
+        return declared == null ? List.of() : annotated(declared.value());
+    }
+
+    private static List<Subcommand> annotated(Class<?>[] types) {
+        List<Subcommand> subcommands = new ArrayList<>();
+        for (Class<?> type : types) {
+            subcommands.add(Subcommand.of(type));
+        }
+        return subcommands;
     }
 
     /// Returns the command's name, followed by its aliases.
-    private static List<String> namesOf(Class<?> type) {
-        Command command = type.getAnnotation(Command.class);
-        List<String> names = new ArrayList<>(List.of(command.name()));
-        String alias = VERB_ALIASES.get(command.name());
+    private static List<String> namesOf(Subcommand subcommand) {
+        List<String> names = new ArrayList<>(subcommand.names());
+        String alias = VERB_ALIASES.get(names.getFirst());
         if (alias != null) {
-            names.add(alias);
+            names.add(1, alias);
         }
-        names.addAll(List.of(command.aliases()));
         return names;
     }
 

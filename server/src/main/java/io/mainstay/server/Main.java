@@ -1,28 +1,9 @@
 package io.mainstay.server;
 
-import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
-import io.mainstay.cli.CompleteNamesCommand;
-import io.mainstay.cli.StatusCommand;
-import io.mainstay.cli.TopCommand;
 import io.mainstay.cli.VersionCommand;
-import io.mainstay.cli.access.AccessCli;
-import io.mainstay.cli.cluster.ClusterCli;
-import io.mainstay.cli.coordination.CoordinationCommands;
-import io.mainstay.cli.document.DocumentCli;
-import io.mainstay.cli.gateway.RouteCli;
-import io.mainstay.cli.job.JobCli;
-import io.mainstay.cli.log.TopicAndGroupCommands;
-import io.mainstay.cli.messaging.MessagingCommands;
-import io.mainstay.cli.namespace.NamespaceCli;
-import io.mainstay.cli.namespace.TeamCli;
-import io.mainstay.cli.redis.RedisCli;
-import io.mainstay.cli.registry.RegistryCli;
-import io.mainstay.cli.rocketmq.RocketMqCli;
-import io.mainstay.cli.server.SavedServerCli;
-import io.mainstay.cli.transactions.TransactionCli;
-import io.mainstay.cli.user.UserCli;
+import io.mainstay.cli.main.AdminCliMain;
 import io.mainstay.server.command.ClusterUpCommand;
 import io.mainstay.server.command.CompletionCommand;
 import io.mainstay.server.command.ConfigCommand;
@@ -99,38 +80,16 @@ public final class Main implements Runnable {
     }
 
     private static CommandTree commands(NodeStarter starter, List<String> arguments) {
-        CommandTree tree =
+        return AdminCliMain.addAdminCommands(
                 new CommandTree(new CommandLine(new Main()), arguments)
+                        .extend("user", UserInitCommand.class)
+                        .extend("cluster", ClusterUpCommand.class, RecoverCommand.class)
                         .add("start", () -> new StartCommand(starter))
-                        .add("status", StatusCommand::new)
-                        .add("top", TopCommand::new)
-                        .add("server", SavedServerCli::new)
-                        .add("registry", RegistryCli::new)
-                        .add("transaction", TransactionCli::new)
-                        .add("user", UserCli::new, UserInitCommand.class)
-                        .add(
-                                "cluster",
-                                ClusterCli::new,
-                                ClusterUpCommand.class,
-                                RecoverCommand.class)
-                        .add("access", AccessCli::new)
-                        .add("team", TeamCli::new)
-                        .add("namespace", NamespaceCli::new)
-                        .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new)
-                        .add("redis", RedisCli::new)
-                        .add("rocketmq", RocketMqCli::new)
-                        .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)
                         .add("config", ConfigCommand::new)
                         .add("doctor", () -> new DoctorCommand(starter))
-                        .add("completion", CompletionCommand::new)
-                        .add("complete-names", CompleteNamesCommand::new)
-                        .add("version", VersionCommand::new);
-        return JobCli.addTo(
-                CoordinationCommands.addTo(
-                        TopicAndGroupCommands.addTo(MessagingCommands.addTo(tree))));
+                        .add("completion", CompletionCommand::new));
     }
 
     public static void main(String[] arguments) {

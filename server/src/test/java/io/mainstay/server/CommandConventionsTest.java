@@ -3,6 +3,7 @@ package io.mainstay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CommandSubject;
+import io.mainstay.cli.resource.ResourceVerb;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,9 +11,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,6 +112,25 @@ class CommandConventionsTest {
         assertThat(commands(program()).get("cluster").getSubcommands())
                 .containsKey("remove")
                 .doesNotContainKey("delete");
+    }
+
+    @Test
+    void declaredVerbsUseOnlyWhatTheApiDescribes() throws IOException {
+        Set<String> described = new HashSet<>();
+        AdminApiNames.add(described);
+        List<String> used =
+                commands(program()).values().stream()
+                        .flatMap(
+                                command ->
+                                        command.getCommand() instanceof ResourceVerb verb
+                                                ? verb.apiNames().stream()
+                                                : Stream.empty())
+                        .toList();
+        Set<String> known =
+                described.stream()
+                        .map(name -> name.replaceAll("\\{[^}]*}", "{}"))
+                        .collect(Collectors.toSet());
+        assertThat(used).isNotEmpty().filteredOn(name -> !known.contains(name)).isEmpty();
     }
 
     @Test

@@ -1,9 +1,13 @@
 package io.mainstay.cli.coordination;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay filter`
 @Command(
@@ -16,18 +20,31 @@ import picocli.CommandLine.Option;
             "  mainstay filter add products 4711 4712",
             "  mainstay filter has products 4713 || echo unknown"
         })
-@Subcommands({
-    ListBloomFiltersCommand.class,
-    ShowBloomFilterCommand.class,
-    AddToBloomFilterCommand.class,
-    UpdateBloomFilterCommand.class,
-    DeleteBloomFilterCommand.class,
-    QueryBloomFilterCommand.class
-})
-final class BloomFilterCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+final class BloomFilterCli extends CommandGroup {
+
+    private static final Resource FILTER =
+            new Resource(
+                    "Bloom filter",
+                    "/coordination/filters",
+                    Scope.NAMESPACE,
+                    "FILTER",
+                    "Name of the filter.");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                FILTER.list(
+                        "Lists the Bloom filters with the number of keys added to each.",
+                        "filter list",
+                        "filter=name",
+                        "keys added=added"),
+                FILTER.show("Shows one Bloom filter.", "filter show products")
+                        .foundInListBy("name"),
+                Subcommand.of(AddToBloomFilterCommand.class),
+                Subcommand.of(UpdateBloomFilterCommand.class),
+                FILTER.withKey("NAME", "Name of the filter.")
+                        .delete("Deletes a Bloom filter.", "filter delete products")
+                        .printing("%s deleted"),
+                Subcommand.of(QueryBloomFilterCommand.class));
+    }
 }

@@ -1,9 +1,13 @@
 package io.mainstay.cli.coordination;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay cache`
 @Command(
@@ -16,18 +20,23 @@ import picocli.CommandLine.Option;
             "  mainstay cache get products 4711",
             "  mainstay cache delete products 4711    invalidates the key; the next reader reloads it"
         })
-@Subcommands({
-    ListCachesCommand.class,
-    GetCacheEntryCommand.class,
-    CreateCacheEntryCommand.class,
-    UpdateCacheEntryCommand.class,
-    SetCacheEntryCommand.class,
-    DeleteCacheEntryCommand.class
-})
-final class CacheCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+final class CacheCli extends CommandGroup {
+
+    private static final Resource CACHE =
+            Resource.named("cache", "/coordination/caches", Scope.NAMESPACE, "CACHE");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                CACHE.list(
+                        "Lists the caches with their number of keys.",
+                        "cache list",
+                        "cache=name",
+                        "keys"),
+                Subcommand.of(GetCacheEntryCommand.class),
+                Subcommand.of(CreateCacheEntryCommand.class),
+                Subcommand.of(UpdateCacheEntryCommand.class),
+                Subcommand.of(SetCacheEntryCommand.class),
+                Subcommand.of(DeleteCacheEntryCommand.class));
+    }
 }

@@ -1,9 +1,13 @@
 package io.mainstay.cli.log;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay topic`
 @Command(
@@ -12,21 +16,31 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic list"})
-@Subcommands({
-    ListTopicsCommand.class,
-    ShowTopicCommand.class,
-    PeekTopicCommand.class,
-    ProduceRecordsCommand.class,
-    ConsumeRecordsCommand.class,
-    TailRecordsCommand.class,
-    CreateTopicCommand.class,
-    UpdateTopicCommand.class,
-    DeleteTopicCommand.class
-})
-public final class TopicCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class TopicCli extends CommandGroup {
+
+    private static final Resource TOPIC =
+            Resource.named("topic", "/messaging/topics", Scope.NAMESPACE, "TOPIC");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                TOPIC.list(
+                        "Lists the topics with their partition count, record count and size.",
+                        "topic list --watch",
+                        "topic=name",
+                        "partitions",
+                        "records",
+                        "bytes",
+                        "factor=replicationFactor",
+                        "unavailable=unavailablePartitions"),
+                Subcommand.of(ShowTopicCommand.class),
+                Subcommand.of(PeekTopicCommand.class),
+                Subcommand.of(ProduceRecordsCommand.class),
+                Subcommand.of(ConsumeRecordsCommand.class),
+                Subcommand.of(TailRecordsCommand.class),
+                Subcommand.of(CreateTopicCommand.class),
+                Subcommand.of(UpdateTopicCommand.class),
+                TOPIC.delete("Deletes a topic with all its records.", "topic delete orders --yes")
+                        .confirming("This deletes topic %s with all its records."));
+    }
 }

@@ -48,27 +48,32 @@ public final class AdminCliMain {
         boolean all = arguments.length == 0 || arguments[0].equals("complete-names");
         CommandTree tree =
                 new CommandTree(root, all ? List.of() : List.of(arguments))
-                        .add("status", StatusCommand::new)
-                        .add("top", TopCommand::new)
-                        .add("server", SavedServerCli::new)
-                        .add("registry", RegistryCli::new)
-                        .add("user", UserCli::new)
-                        .add("access", AccessCli::new)
-                        .add("team", TeamCli::new)
-                        .add("namespace", NamespaceCli::new)
-                        .add("route", RouteCli::new)
-                        .add("document", DocumentCli::new)
-                        .add("redis", RedisCli::new)
-                        .add("transaction", TransactionCli::new)
-                        .add("job", JobCli::new)
-                        .add("rocketmq", RocketMqCli::new)
-                        .add("backup", BackupCommand::new)
-                        .add("complete-names", CompleteNamesCommand::new)
-                        .add("cluster", ClusterCli::new)
-                        .add("version", VersionCommand::new)
                         .add("rehearse", () -> new AotTrainingRun(AdminCliMain::commandLine));
+        return CliErrorHandlers.install(addAdminCommands(tree).root());
+    }
+
+    /// Adds the commands that call a running node. The server's entry point has them too.
+    public static CommandTree addAdminCommands(CommandTree tree) {
+        tree.add("status", StatusCommand::new)
+                .add("top", TopCommand::new)
+                .add("server", SavedServerCli::new)
+                .add("registry", RegistryCli::new)
+                .add("user", UserCli::new)
+                .add("access", AccessCli::new)
+                .add("team", TeamCli::new)
+                .add("namespace", NamespaceCli::new)
+                .add("route", RouteCli::new)
+                .add("document", DocumentCli::new)
+                .add("redis", RedisCli::new)
+                .add("transaction", TransactionCli::new)
+                .add("job", JobCli::new)
+                .add("rocketmq", RocketMqCli::new)
+                .add("backup", BackupCommand::new)
+                .add("complete-names", CompleteNamesCommand::new)
+                .add("cluster", ClusterCli::new)
+                .add("version", VersionCommand::new);
         MessagingCommands.addTo(tree);
         TopicAndGroupCommands.addTo(tree);
-        return CliErrorHandlers.install(CoordinationCommands.addTo(tree).root());
+        return CoordinationCommands.addTo(tree);
     }
 }

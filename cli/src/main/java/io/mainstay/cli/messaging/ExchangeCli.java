@@ -1,9 +1,13 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay exchange`
 @Command(
@@ -12,17 +16,29 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay exchange list"})
-@Subcommands({
-    ListExchangesCommand.class,
-    ShowExchangeCommand.class,
-    CreateExchangeCommand.class,
-    UpdateExchangeCommand.class,
-    DeleteExchangeCommand.class
-})
-public final class ExchangeCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class ExchangeCli extends CommandGroup {
+
+    private static final Resource EXCHANGE =
+            Resource.named("exchange", "/messaging/exchanges", Scope.VHOST, "EXCHANGE");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                EXCHANGE.list(
+                        "Lists the exchanges of a virtual host.",
+                        "exchange list",
+                        "exchange=name",
+                        "type",
+                        "durable",
+                        "internal",
+                        "alternate"),
+                EXCHANGE.show("Shows the details of an exchange.", "exchange show events"),
+                Subcommand.of(CreateExchangeCommand.class),
+                Subcommand.of(UpdateExchangeCommand.class),
+                EXCHANGE.delete(
+                                "Deletes an exchange and its bindings.",
+                                "exchange delete events --yes")
+                        .flag("--if-unused", "ifUnused", "Only if it has no bindings.")
+                        .confirming("This deletes exchange %s."));
+    }
 }

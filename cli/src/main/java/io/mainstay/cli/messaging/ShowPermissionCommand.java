@@ -35,7 +35,7 @@ final class ShowPermissionCommand extends MessagingAdminCommand {
                     ExitCode.NOT_FOUND,
                     "user " + TextTable.text(name) + " has no permissions in any virtual host");
         }
-        show(Map.of("items", permissions), () -> ListPermissionsCommand.table(permissions));
+        show(Map.of("items", permissions), () -> PermissionCli.list().table(permissions));
         return ExitCode.OK;
     }
 }

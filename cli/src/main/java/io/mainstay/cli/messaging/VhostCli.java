@@ -1,9 +1,13 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay vhost`
 @Command(
@@ -12,18 +16,29 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost list"})
-@Subcommands({
-    ListVhostsCommand.class,
-    ShowVhostCommand.class,
-    CreateVhostCommand.class,
-    UpdateVhostCommand.class,
-    DeleteVhostCommand.class,
-    VhostLimitCli.class
-})
-public final class VhostCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class VhostCli extends CommandGroup {
+
+    private static final Resource VHOST =
+            Resource.named("virtual host", "/messaging/vhosts", Scope.ALL_VHOSTS, "VHOST");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                VHOST.list(
+                        "Lists the virtual hosts.",
+                        "vhost list",
+                        "virtual host=name",
+                        "description",
+                        "queues",
+                        "exchanges"),
+                VHOST.show("Shows one virtual host.", "vhost show orders").foundInListBy("name"),
+                Subcommand.of(CreateVhostCommand.class),
+                Subcommand.of(UpdateVhostCommand.class),
+                VHOST.delete(
+                                "Deletes a virtual host with everything in it.",
+                                "vhost delete orders --yes")
+                        .confirming(
+                                "This deletes virtual host %s with all its queues and messages."),
+                Subcommand.of(VhostLimitCli.class));
+    }
 }

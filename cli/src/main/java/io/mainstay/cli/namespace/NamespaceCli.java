@@ -1,10 +1,14 @@
 package io.mainstay.cli.namespace;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay namespace`
 @Command(
@@ -16,19 +20,22 @@ import picocli.CommandLine.Option;
             "  mainstay namespace show shop",
             "  mainstay namespace update shop --quota topics=50"
         })
-@Subcommands({
-    ListNamespacesCommand.class,
-    ShowNamespaceCommand.class,
-    CreateNamespaceCommand.class,
-    UpdateNamespaceCommand.class,
-    DeleteNamespaceCommand.class
-})
-public final class NamespaceCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class NamespaceCli extends CommandGroup {
+
+    private static final Resource NAMESPACE =
+            Resource.named("namespace", "/namespaces", Scope.CLUSTER, "NAMESPACE");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                Subcommand.of(ListNamespacesCommand.class),
+                Subcommand.of(ShowNamespaceCommand.class),
+                Subcommand.of(CreateNamespaceCommand.class),
+                Subcommand.of(UpdateNamespaceCommand.class),
+                NAMESPACE.delete(
+                        "Deletes a namespace that has no data and is no user's home.",
+                        "namespace delete shop"));
+    }
 
     static String path(String name) {
         return "/namespaces/" + AdminClient.encodeSegment(name);

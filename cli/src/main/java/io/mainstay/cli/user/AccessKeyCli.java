@@ -1,9 +1,13 @@
 package io.mainstay.cli.user;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay user key`
 @Command(
@@ -13,18 +17,34 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user key create orders orders-key --user root"})
-@Subcommands({
-    ListAccessKeysCommand.class,
-    ShowAccessKeyCommand.class,
-    CreateAccessKeyCommand.class,
-    UpdateAccessKeyCommand.class,
-    DeleteAccessKeyCommand.class
-})
-final class AccessKeyCli {
+final class AccessKeyCli extends CommandGroup {
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+    private static final Resource KEY =
+            new Resource(
+                    "access key",
+                    "/access-keys",
+                    Scope.CLUSTER,
+                    "KEY",
+                    "The access key, which clients send as their name.");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                KEY.list(
+                        "Lists the access keys. Their secrets cannot be read.",
+                        "user key list --user root",
+                        "key=id",
+                        "user"),
+                KEY.show(
+                                "Shows the user of an access key, and when its secret was set.",
+                                "user key show orders-key --user root")
+                        .foundInListBy("id"),
+                Subcommand.of(CreateAccessKeyCommand.class),
+                Subcommand.of(UpdateAccessKeyCommand.class),
+                KEY.delete(
+                                "Revokes an access key. Clients that use it are rejected from then on.",
+                                "user key delete orders-key --yes --user root")
+                        .confirming("This removes access key %s.")
+                        .printing("removed access key %s"));
+    }
 }

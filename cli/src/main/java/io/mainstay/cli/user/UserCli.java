@@ -1,10 +1,14 @@
 package io.mainstay.cli.user;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
 import io.mainstay.cli.messaging.UserLimitCli;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay user`
 @Command(
@@ -17,23 +21,27 @@ import picocli.CommandLine.Option;
             "  mainstay user init --data /var/lib/mainstay   the first user of a stopped node",
             "  mainstay user list --user root"
         })
-@Subcommands({
-    ListUsersCommand.class,
-    ShowUserCommand.class,
-    AddUserCommand.class,
-    UpdateUserCommand.class,
-    RemoveUserCommand.class,
-    SetUserRoleCommand.class,
-    SetUserNamespacesCommand.class,
-    ChangePasswordCommand.class,
-    UserTokenCli.class,
-    AccessKeyCli.class,
-    UserLimitCli.class
-})
-public final class UserCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class UserCli extends CommandGroup {
+
+    private static final Resource USER = Resource.named("user", "/users", Scope.CLUSTER, "NAME");
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                Subcommand.of(ListUsersCommand.class),
+                USER.show("Shows one user.", "user show orders-service --user root"),
+                Subcommand.of(AddUserCommand.class),
+                Subcommand.of(UpdateUserCommand.class),
+                USER.delete(
+                                "Removes a user with all tokens, permissions and limits. The last ADMIN can be removed only when no other user remains.",
+                                "user delete ann --yes --user root")
+                        .confirming("This removes user %s and its tokens, permissions and limits.")
+                        .printing("removed %s"),
+                Subcommand.of(SetUserRoleCommand.class),
+                Subcommand.of(SetUserNamespacesCommand.class),
+                Subcommand.of(ChangePasswordCommand.class),
+                Subcommand.of(UserTokenCli.class),
+                Subcommand.of(AccessKeyCli.class),
+                Subcommand.of(UserLimitCli.class));
+    }
 }

@@ -2678,6 +2678,8 @@ paths:
       tags: [messaging]
       operationId: deleteExchange
       summary: Deletes an exchange. With `ifUnused=true`, deletes it only if nothing is bound to it. Requires the OPERATOR role.
+      parameters:
+        - { name: ifUnused, in: query, description: "Only if it has no bindings.", schema: { type: boolean, default: false } }
       responses:
         "200":
           description: Success.
@@ -2820,6 +2822,8 @@ paths:
       tags: [messaging]
       operationId: deletePolicy
       summary: Deletes a policy, or an operator policy if `operator=true`. Requires the OPERATOR role.
+      parameters:
+        - { name: operator, in: query, description: "Deletes the operator policy with this name.", schema: { type: boolean, default: false } }
       responses:
         "200":
           description: Success.
@@ -3117,6 +3121,9 @@ paths:
       tags: [messaging]
       operationId: deleteQueue
       summary: Deletes a queue. With `ifUnused=true` it must be unused, and with `ifEmpty=true` it must be empty. Requires the OPERATOR role.
+      parameters:
+        - { name: ifUnused, in: query, description: "Only if it has no consumers.", schema: { type: boolean, default: false } }
+        - { name: ifEmpty, in: query, description: "Only if it has no messages.", schema: { type: boolean, default: false } }
       responses:
         "200":
           description: Success.
