@@ -63,6 +63,8 @@ public enum MachineId {
     POP(34, FormatLevel.V0_3),
     /// MQTT sessions, wills and retained messages; in the first data group.
     MQTT(39, FormatLevel.V0_3),
+    /// The rows of declared tables; in `meta`.
+    TABLES(40, FormatLevel.V0_4),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

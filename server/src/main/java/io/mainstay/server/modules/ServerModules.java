@@ -28,6 +28,7 @@ import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.stomp.StompHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.table.TablesDomain;
 import io.mainstay.keyspace.service.KeyspaceDomain;
 import io.mainstay.messaging.service.MessagingDomain;
 import io.mainstay.messaging.service.MqttDomain;
@@ -50,6 +51,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
     public static final ServerModules MAINSTAY =
             new ServerModules(
                     List.of(
+                            TablesDomain::new,
                             AccessDomain.factory(),
                             RegistryDomain.factory(),
                             MessagingDomain.factory(),

@@ -24,6 +24,8 @@ import io.mainstay.kernel.placement.DataGroupCommand;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupMachine;
 import io.mainstay.kernel.placement.KeyspaceGroupSeed;
+import io.mainstay.kernel.table.TableCommand;
+import io.mainstay.kernel.table.TablesMachine;
 import io.mainstay.kernel.tier.OwnerId;
 import io.mainstay.kernel.tier.RemoteSegment;
 import io.mainstay.kernel.tier.TierCommand;
@@ -204,6 +206,7 @@ final class MachineCatalog {
                     GoldenMachine.of(KeyspaceGroupMachine::new, KeyspaceGroupSeed.class),
                     GoldenMachine.of(() -> new KeyspaceMachine(1 << 20), KeyspaceCommand.class)
                             .withExamples(KeyspaceInternals.EXAMPLES),
+                    GoldenMachine.of(TablesMachine::new, TableCommand.class),
                     GoldenMachine.of(SigningKeyMachine::new, SigningKeyCommand.class),
                     GoldenMachine.of(SharesMachine::new, ShareCommand.class),
                     GoldenMachine.of(QueueLocksMachine::new, QueueLockCommand.class),

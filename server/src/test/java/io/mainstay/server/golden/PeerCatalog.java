@@ -1,6 +1,7 @@
 package io.mainstay.server.golden;
 
 import io.mainstay.common.codec.Codec;
+import io.mainstay.common.table.Table;
 import io.mainstay.coordination.service.CoordinationFormats;
 import io.mainstay.head.gateway.GatewayFormats;
 import io.mainstay.kernel.cluster.JoinFormats;
@@ -24,10 +25,11 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Every format that is not a state machine's: peer frames, and values stored inside other formats.
 ///
-/// Package-private codecs are listed by a class in their own package. A `static` [RpcMethod] or
+/// Package-private codecs are listed by a class in their own package. A `static` [RpcMethod], [Table] or
 /// [Query] is found without being listed.
 final class PeerCatalog {
 
@@ -67,6 +69,7 @@ final class PeerCatalog {
             }
         }
         all.addAll(queries());
+        all.addAll(tables());
         all.addAll(TransactionFormats.ALL);
         return all;
     }
@@ -88,6 +91,31 @@ final class PeerCatalog {
             }
         }
         return all;
+    }
+
+    private static List<GoldenFormat<?>> tables() throws Exception {
+        List<GoldenFormat<?>> all = new ArrayList<>();
+        for (Class<?> type : MainSources.classesThatMention("Table.of(")) {
+            for (Field field : type.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers()) && field.getType() == Table.class) {
+                    field.setAccessible(true);
+                    all.add(rows((Table<?>) field.get(null)));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static <V extends Record & Table.Row> GoldenFormat<V> rows(Table<V> table) {
+        Codec<V> codec = table.codec();
+        return new GoldenFormat<>(
+                "stored/table-" + table.number(),
+                table.type(),
+                codec::encode,
+                (_, bytes) -> codec.decode(bytes),
+                codec::levelOf,
+                List.of(),
+                Set.of());
     }
 
     static String request(int number) {

@@ -12,17 +12,18 @@ import io.mainstay.head.http.registry.RegistryRoutes;
 import io.mainstay.head.http.rocketmq.RocketMqRoutes;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.AdminRouteSource;
 import io.mainstay.head.http.topics.TopicRoutes;
 import io.mainstay.head.http.traffic.TrafficRoutes;
 import io.mainstay.head.http.transactions.TransactionRoutes;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /// Lists the packages that declare admin API routes. A new domain adds one line here.
 final class AdminModules {
 
-    private static final List<Function<AdminContext, List<AdminRoute>>> ALL =
+    private static final List<AdminRouteSource> ALL =
             List.of(
                     NodeRoutes::of,
                     ClusterRoutes::of,
@@ -41,6 +42,11 @@ final class AdminModules {
     private AdminModules() {}
 
     static List<AdminRoute> routes(AdminContext context) {
-        return ALL.stream().flatMap(module -> module.apply(context).stream()).toList();
+        List<AdminRoute> routes = new ArrayList<>();
+        ALL.forEach(module -> routes.addAll(module.routes(context)));
+        if (context.find(AdminRouteSource.class) instanceof AdminRouteSource added) {
+            routes.addAll(added.routes(context));
+        }
+        return routes;
     }
 }
