@@ -29,7 +29,8 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
     /// @param reply the reply's id, unique within the sending process
     /// @param bytes the part of the message that follows the previous chunk
     @Encoded
-    record ReplyChunk(long reply, String name, boolean last, ByteBuffer bytes) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    record ReplyChunk(long reply, String name, boolean last, byte[] bytes) {}
 
     private record PartialReplyKey(int node, long reply) {}
 
@@ -91,10 +92,10 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
         synchronized (partialReplies) {
             ByteArrayOutputStream partial = partialReplies.remove(id);
             if (partial == null && chunk.last) {
-                return new StoredMessage(chunk.bytes);
+                return new StoredMessage(ByteBuffer.wrap(chunk.bytes));
             }
             ByteArrayOutputStream all = partial == null ? new ByteArrayOutputStream() : partial;
-            all.write(chunk.bytes.array(), 0, chunk.bytes.remaining());
+            all.writeBytes(chunk.bytes);
             if (chunk.last) {
                 return new StoredMessage(ByteBuffer.wrap(all.toByteArray()));
             }
@@ -108,9 +109,8 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
         long reply = lastReplyId.incrementAndGet();
         ByteBuffer bytes = message.bytes();
         while (bytes.hasRemaining()) {
-            int length = Math.min(CHUNK_BYTES, bytes.remaining());
-            ByteBuffer chunk = bytes.slice(bytes.position(), length);
-            bytes.position(bytes.position() + length);
+            byte[] chunk = new byte[Math.min(CHUNK_BYTES, bytes.remaining())];
+            bytes.get(chunk);
             rpc.call(
                     node,
                     REPLY_RPC,
