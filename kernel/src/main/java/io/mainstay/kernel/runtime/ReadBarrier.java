@@ -68,6 +68,9 @@ public final class ReadBarrier {
     private ArrayDeque<Waiter> next = new ArrayDeque<>();
     private @Nullable Round round;
 
+    /// The time at which a round last found no quorum, or null. Guarded by this object.
+    private @Nullable Long noQuorumNanos;
+
     /// The start of the last successful round; valid if `hasCaughtUp`.
     private volatile long confirmedNanos;
 
@@ -145,6 +148,8 @@ public final class ReadBarrier {
                 ended.waiters.addAll(next);
                 next = ended.waiters;
                 return;
+            } else {
+                noQuorumNanos = clock.nanoTime();
             }
         }
         complete(ended.waiters, isCurrent ? Freshness.CURRENT : withoutQuorum());
@@ -155,19 +160,15 @@ public final class ReadBarrier {
     public void tick() {
         List<Waiter> expired = new ArrayList<>();
         synchronized (this) {
-            long timeoutNanos =
-                    lastFailed && policy == WithoutQuorum.FAIL
-                            ? QUORUM_TIMEOUT_NANOS
-                            : policy.timeout.toNanos();
-            long before = clock.nanoTime() - timeoutNanos;
+            long now = clock.nanoTime();
             if (round != null) {
-                moveExpired(round.waiters, before, expired);
-                if (round.waiters.isEmpty()) {
+                moveExpired(round.waiters, now, expired);
+                if (now - round.startNanos >= policy.timeout.toNanos()) {
                     // Later reads must not wait behind an attempt that may never end.
                     round = null;
                 }
             }
-            moveExpired(next, before, expired);
+            moveExpired(next, now, expired);
             if (!expired.isEmpty()) {
                 lastFailed = true;
             }
@@ -178,10 +179,18 @@ public final class ReadBarrier {
         startRound();
     }
 
-    private static void moveExpired(ArrayDeque<Waiter> from, long beforeNanos, List<Waiter> to) {
-        while (!from.isEmpty() && from.element().sinceNanos - beforeNanos <= 0) {
+    private void moveExpired(ArrayDeque<Waiter> from, long now, List<Waiter> to) {
+        while (!from.isEmpty() && now - from.element().sinceNanos >= timeoutNanos(from.element())) {
             to.add(from.remove());
         }
+    }
+
+    /// A read that has seen an earlier round fail does not wait for all of its own.
+    private long timeoutNanos(Waiter waiter) {
+        Long failed = noQuorumNanos;
+        return failed != null && failed - waiter.sinceNanos >= 0
+                ? QUORUM_TIMEOUT_NANOS
+                : policy.timeout.toNanos();
     }
 
     private Freshness withoutQuorum() {

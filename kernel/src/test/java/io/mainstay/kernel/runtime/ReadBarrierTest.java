@@ -133,6 +133,18 @@ class ReadBarrierTest {
     }
 
     @Test
+    void aSlowReplicaIsCurrentAgainAfterAnElection() {
+        ReadBarrier barrier = barrier(WithoutQuorum.FAIL);
+        barrier.await(_ -> {});
+        loseQuorum();
+        advance(barrier, 100);
+        barrier.await(results::add);
+        advance(barrier, 3_000);
+        confirm();
+        assertThat(results).containsExactly(Freshness.CURRENT);
+    }
+
+    @Test
     void retryWaitsForAReplicaAndOutlastsAnElection() {
         ReadBarrier barrier = barrier(WithoutQuorum.RETRY);
         hasReplica = false;
