@@ -145,7 +145,7 @@ final class RouteDocumentWatcher implements AutoCloseable {
                             || reason.kind() == Result.Kind.LIMIT ->
                     report(
                             "was rejected at revision %d: %s"
-                                    .formatted(document.revision(), reason));
+                                    .formatted(document.revision(), reason.code()));
             case Result.Rejected<RouteChange> _, Result.Unknown<RouteChange> _ -> isDue.set(true);
         }
     }

@@ -173,7 +173,9 @@ record JobCalls(
                 outcome -> {
                     // Omit the reason, which may quote a target URL with credentials.
                     AdminAuditLog.log(
-                            request.principal(), action, outcome.getClass().getSimpleName());
+                            request.principal(),
+                            action,
+                            outcome.isApplied() ? outcome : outcome.getClass().getSimpleName());
                     respond(request, outcome);
                 });
     }
