@@ -1,8 +1,10 @@
 package io.mainstay.cli.resource;
 
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliException;
 import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.TextTable;
 import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ public final class WriteVerb extends ResourceVerb {
     private final List<FieldOption> fields;
     private final Map<String, OptionSpec> optionsByField = new LinkedHashMap<>();
     private @Nullable CommandSpec declared;
+    private @Nullable OptionSpec unset;
 
     WriteVerb(
             Resource resource,
@@ -51,6 +54,16 @@ public final class WriteVerb extends ResourceVerb {
             optionsByField.put(field.field(), option);
             spec.addOption(option);
         }
+        if (!isCreate) {
+            unset =
+                    OptionSpec.builder("--unset")
+                            .paramLabel("OPTION")
+                            .type(List.class)
+                            .description(
+                                    "Clears the value of an option, named without dashes; may be repeated.")
+                            .build();
+            spec.addOption(unset);
+        }
     }
 
     @Override
@@ -62,6 +75,10 @@ public final class WriteVerb extends ResourceVerb {
                         given.put(field, option.getValue());
                     }
                 });
+        if (unset != null && isOnCommandLine("--unset")) {
+            unset.<List<String>>getValue()
+                    .forEach(name -> given.put(fieldToUnset("--" + name), null));
+        }
         ConditionalWriter writer = ConditionalWriter.of(client, itemPath());
         String subject = resource.noun() + " " + key();
         if (isCreate) {
@@ -72,6 +89,24 @@ public final class WriteVerb extends ResourceVerb {
             printResult(writer.update(current -> merge(current, given)), subject + " updated");
         }
         return ExitCode.OK;
+    }
+
+    private String fieldToUnset(String option) {
+        return fields.stream()
+                .filter(
+                        field ->
+                                field.name().equals(option)
+                                        && !field.isRequired()
+                                        && !isOnCommandLine(option))
+                .map(FieldOption::field)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new CliException(
+                                        ExitCode.USAGE,
+                                        "cannot unset "
+                                                + TextTable.text(option)
+                                                + ": it is unknown, required or also set"));
     }
 
     /// Keeps every other field, also those that only a newer node knows.

@@ -8,10 +8,11 @@ import io.mainstay.common.codec.FieldCodec;
 ///
 /// @param number identifies the table on disk; unique, and never reused
 /// @param noun names a row in messages, such as `bookmark`
+/// @param example a valid row with every field set, which the golden-byte tests record
 /// @param <V> an `@Encoded` record. Its constructor rejects invalid values with an
 ///     [IllegalArgumentException], and must accept every value that it has ever accepted
 public record Table<V extends Record & Table.Row>(
-        int number, String noun, Class<V> type, Codec<V> codec) {
+        int number, String noun, Class<V> type, Codec<V> codec, V example) {
 
     /// The max number of rows of one table.
     public static final int MAX_ROWS = 10_000;
@@ -26,7 +27,9 @@ public record Table<V extends Record & Table.Row>(
         String name();
     }
 
-    public static <V extends Record & Row> Table<V> of(int number, String noun, Class<V> type) {
-        return new Table<>(number, noun, type, FieldCodec.of(type));
+    @SuppressWarnings("unchecked") // A record has no subclasses.
+    public static <V extends Record & Row> Table<V> of(int number, String noun, V example) {
+        Class<V> type = (Class<V>) example.getClass();
+        return new Table<>(number, noun, type, FieldCodec.of(type), example);
     }
 }

@@ -20,11 +20,16 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /// Implements [Tables] on this node's replica of `meta`.
 public final class TableService implements Tables {
 
     private static final long MAX_PENDING_BYTES = 4 << 20;
+
+    /// A name is one segment of a URL, which no client normalizes.
+    private static final Pattern NAME =
+            Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0," + (Table.MAX_NAME_CHARS - 1) + "}");
 
     private final TablesMachine machine;
     private final ReadBarrier barrier;
@@ -106,12 +111,11 @@ public final class TableService implements Tables {
     }
 
     private @Nullable Result<Result.Empty> admit(Table<?> table, StoredRow row) {
-        int chars = row.name().length();
-        if (chars == 0 || chars > Table.MAX_NAME_CHARS) {
+        if (!NAME.matcher(row.name()).matches()) {
             return new Result.Rejected<>(
                     Result.Kind.INVALID,
-                    "%s name has %d characters (allowed: 1 to %d)"
-                            .formatted(table.noun(), chars, Table.MAX_NAME_CHARS));
+                    "Invalid %s name (allowed: 1 to %d characters from A-Z, a-z, 0-9, '.', '_' and '-', beginning with a letter or a digit)"
+                            .formatted(table.noun(), Table.MAX_NAME_CHARS));
         }
         if (row.value().length > Table.MAX_ROW_BYTES) {
             return new Result.Rejected<>(

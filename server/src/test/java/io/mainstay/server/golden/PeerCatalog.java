@@ -114,7 +114,7 @@ final class PeerCatalog {
                 codec::encode,
                 (_, bytes) -> codec.decode(bytes),
                 codec::levelOf,
-                List.of(),
+                List.of(table.example()),
                 Set.of());
     }
 

@@ -13,7 +13,11 @@ public record Bookmark(
         String name, String url, @Nullable Long rank, boolean pinned, List<String> tags)
         implements Table.Row {
 
-    public static final Table<Bookmark> TABLE = Table.of(1, "bookmark", Bookmark.class);
+    public static final Table<Bookmark> TABLE =
+            Table.of(
+                    1,
+                    "bookmark",
+                    new Bookmark("wiki", "https://wiki.example", 1L, true, List.of("docs")));
 
     public Bookmark {
         if (!url.startsWith("https://")) {

@@ -2,11 +2,11 @@ package io.mainstay.server.modules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Action;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.common.table.Table;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRouteSource;
 import io.mainstay.head.http.router.TableRoutes;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -28,7 +28,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -47,8 +49,8 @@ class TableResourceTest {
                                 TableRoutes.of(
                                         Bookmark.TABLE,
                                         "/api/v1/bookmarks",
-                                        AdminPermission.MONITOR_CLUSTER,
-                                        AdminPermission.OPERATE_CLUSTER));
+                                        Action.MONITOR,
+                                        Action.OPERATE));
                 return new ExampleDomain(context);
             };
 
@@ -127,10 +129,14 @@ class TableResourceTest {
     }
 
     private HttpResponse<String> put(String name, String body, String... headers) throws Exception {
+        return putAt("/bookmarks/" + name, body, headers);
+    }
+
+    private HttpResponse<String> putAt(String path, String body, String... headers)
+            throws Exception {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(
-                                URI.create(node.addresses().get("http"))
-                                        .resolve("/api/v1/bookmarks/" + name))
+                                URI.create(node.addresses().get("http")).resolve("/api/v1" + path))
                         .header("Content-Type", "application/json")
                         .PUT(HttpRequest.BodyPublishers.ofString(body));
         if (headers.length > 0) {
@@ -161,6 +167,9 @@ class TableResourceTest {
         for (String line : List.of("show gone", "update gone --rank 1", "delete gone")) {
             assertThat(run(ExitCode.NOT_FOUND, line)).contains("bookmark 'gone' not found");
         }
+        run(ExitCode.OK, "update wiki --unset rank --unset tag");
+        assertThat(run(ExitCode.OK, "show wiki -o json")).doesNotContain("rank", "@y");
+        run(ExitCode.USAGE, "update wiki --unset url");
         run(ExitCode.USAGE, "update wiki");
         run(ExitCode.USAGE, "create other");
     }
@@ -202,12 +211,32 @@ class TableResourceTest {
                         "{'url': 'https://b', 'name': 'other'}")) {
             assertThat(put("wiki", body.replace('\'', '"')).statusCode()).as(body).isEqualTo(400);
         }
-        assertThat(put("n".repeat(Table.MAX_NAME_CHARS + 1), valid).statusCode()).isEqualTo(400);
+        for (String name : List.of("n".repeat(Table.MAX_NAME_CHARS + 1), "a%2Fb", "a%0Ab", "...")) {
+            assertThat(put(name, valid).statusCode()).as(name).isEqualTo(400);
+        }
         assertThat(
                         put("wiki", valid.replace("//a", "//" + "a".repeat(Table.MAX_ROW_BYTES)))
                                 .statusCode())
                 .isEqualTo(413);
         assertThat(run(ExitCode.OK, "list").lines())
                 .containsExactly("BOOKMARK  URL", "wiki      https://a");
+    }
+
+    @Test
+    void anOperatorThatIsBoundToANamespaceCannotWrite() throws Exception {
+        String user = "{\"password\": \"long enough\", \"role\": \"%s\", \"namespaces\": [%s]}";
+        assertThat(putAt("/users/root", user.formatted("ADMIN", "")).statusCode()).isLessThan(300);
+        putAt("/users/free", user.formatted("OPERATOR", ""), login("root"));
+        putAt("/users/bound", user.formatted("OPERATOR", "\"default\""), login("root"));
+        String valid = "{\"url\": \"https://a\"}";
+        assertThat(put("wiki", valid, login("free")).statusCode()).isEqualTo(200);
+        assertThat(put("wiki", valid, login("bound")).statusCode()).isEqualTo(403);
+    }
+
+    private static String[] login(String user) {
+        byte[] credentials = (user + ":long enough").getBytes(StandardCharsets.UTF_8);
+        return new String[] {
+            "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials)
+        };
     }
 }

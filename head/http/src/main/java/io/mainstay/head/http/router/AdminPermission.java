@@ -54,6 +54,13 @@ public record AdminPermission(@Nullable Action action, ResourceResolver resource
         return new AdminPermission(action, _ -> Resource.global(type, ""));
     }
 
+    /// Acts on a resource that all namespaces share, which a caller that is bound to some may not.
+    public static AdminPermission acrossNamespaces(Action action) {
+        // No namespace can have this name.
+        return new AdminPermission(
+                action, request -> new Resource(ResourceType.CLUSTER, "(all)", name(request)));
+    }
+
     private static String name(AdminRequest request) {
         return request.pathParams().isEmpty() ? "" : request.pathParam(0);
     }

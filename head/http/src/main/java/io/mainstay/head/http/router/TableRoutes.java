@@ -1,5 +1,6 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.Action;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.table.Table;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// The four routes of a [Table]: list, get, put and delete. A row's JSON is its record. Writes are audited, and
-/// honour `If-None-Match: *` and `If-Match`.
+/// honour `If-None-Match: *` and `If-Match`. A user that is bound to namespaces has no access.
 public final class TableRoutes<V extends Record & Table.Row> {
 
     /// JSON may need six characters for one byte.
@@ -28,7 +29,9 @@ public final class TableRoutes<V extends Record & Table.Row> {
 
     /// @param path the path of the list; that of a row adds `/{name}`
     public static <V extends Record & Table.Row> AdminRouteSource of(
-            Table<V> table, String path, AdminPermission read, AdminPermission write) {
+            Table<V> table, String path, Action readAction, Action writeAction) {
+        AdminPermission read = AdminPermission.acrossNamespaces(readAction);
+        AdminPermission write = AdminPermission.acrossNamespaces(writeAction);
         return context -> {
             TableRoutes<V> routes = new TableRoutes<>(context, table);
             String row = path + "/{name}";
