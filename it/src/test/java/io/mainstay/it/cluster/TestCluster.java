@@ -242,7 +242,7 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
     }
 
     /// Like [#cli], for a move to a named node. Repeats it only while that node misses the timeout of
-    /// its status request, as a live node can on a busy machine.
+    /// its status request or any node lags, as a live node can on a busy machine.
     void cliOnceTargetResponds(String arguments) {
         CliRunner.Result result =
                 Conditions.awaitValue(
@@ -250,7 +250,9 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
                         TIMEOUT,
                         () -> {
                             CliRunner.Result attempt = tryCli(arguments);
-                            return attempt.err().matches("(?s).*target \\S+ did not respond.*")
+                            return attempt.err()
+                                            .matches(
+                                                    "(?s).*(target \\S+ did not respond|are up and in sync).*")
                                     ? null
                                     : attempt;
                         });
