@@ -131,11 +131,15 @@ class RemoteDeliveryMemoryTest {
         }
     }
 
+    /// Counts those of the buffer limit and of the watchdog for large messages; either may come first.
     private static long disconnects(NodeProcess node) {
         return node.process()
                 .log()
                 .lines()
-                .filter(line -> line.contains("Disconnecting amqp"))
+                .filter(
+                        line ->
+                                line.contains("Disconnecting amqp")
+                                        || line.contains("the client has stopped reading one"))
                 .count();
     }
 }
