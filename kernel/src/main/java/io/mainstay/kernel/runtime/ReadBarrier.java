@@ -23,7 +23,7 @@ public final class ReadBarrier {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadBarrier.class);
 
-    /// The wait for a quorum. Below the three seconds after which a Nacos client gives up.
+    /// The wait for a quorum. Below the three seconds after which a Nacos client times out.
     private static final long QUORUM_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /// What a read does if no quorum confirms that the replica is current.

@@ -23,7 +23,7 @@ final class SocketActivityMonitor extends ChannelDuplexHandler implements Runnab
     /// A timeout is detected at most a sixth late.
     private static final int CHECKS_PER_TIMEOUT = 6;
 
-    /// With a single check, a busy connection could not be told from an idle one.
+    /// With a single check, a busy connection would look the same as an idle one.
     private static final int CHECKS_PER_HEARTBEAT = 2;
 
     private final MessagingConnection connection;
