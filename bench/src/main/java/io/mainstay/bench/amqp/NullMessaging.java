@@ -1,5 +1,6 @@
 package io.mainstay.bench.amqp;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
@@ -9,7 +10,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -41,8 +42,8 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
         apply(new Boot(1));
     }
 
-    private synchronized TopologyOutcome apply(TopologyCommand command) {
-        TopologyOutcome outcome = machine.apply(++offset, 0, command).reply();
+    private synchronized Result<TopologyUpdate> apply(TopologyCommand command) {
+        Result<TopologyUpdate> outcome = machine.apply(++offset, 0, command).reply();
         machine.publish(offset);
         queues.keySet().removeIf(id -> view().queue(id) == null);
         return outcome;
@@ -66,7 +67,7 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
+    public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
         return CompletableFuture.completedFuture(apply(new ApplyChange(1, change)));
     }
 
@@ -76,7 +77,7 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+    public CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner) {
         return CompletableFuture.completedFuture(apply(new ConnectionClosed(owner)));
     }
 

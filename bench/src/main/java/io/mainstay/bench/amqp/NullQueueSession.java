@@ -1,5 +1,6 @@
 package io.mainstay.bench.amqp;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.OutgoingMessage;
@@ -8,7 +9,6 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -95,7 +95,7 @@ final class NullQueueSession implements QueueSession {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         loop.execute(() -> done.accept(QueueStats.NONE));
     }
 
@@ -115,7 +115,7 @@ final class NullQueueSession implements QueueSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         loop.execute(() -> done.accept(List.of()));
     }
 

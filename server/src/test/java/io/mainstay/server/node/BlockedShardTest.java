@@ -2,6 +2,7 @@ package io.mainstay.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
@@ -13,7 +14,7 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class BlockedShardTest {
                 new InProcessCluster(directory, Map.of("threads.data-shards", "1"))) {
             NodeCore core = cluster.start("a");
             Topology topology = core.services().get(Messaging.class).topology();
-            CompletableFuture<TopologyOutcome> declared;
+            CompletableFuture<Result<TopologyUpdate>> declared;
             CompletableFuture<Void> latest;
             try {
                 CompletableFuture<Void> blocked = new CompletableFuture<>();
@@ -84,7 +85,7 @@ class BlockedShardTest {
                 unblock.complete(null);
             }
             latest.get();
-            assertThat(declared.get()).isInstanceOf(TopologyOutcome.Done.class);
+            assertThat(declared.get()).isInstanceOf(Result.Applied.class);
             assertThat(Objects.requireNonNull(topology.view().vhost("/")).queue("orders"))
                     .isNotNull();
         }

@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.messaging.api.ComposedMessage;
@@ -13,7 +14,7 @@ import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
@@ -80,14 +81,14 @@ class QueuesFromAnyNodeTest {
     }
 
     private static QueueView declare(NodeCore at, String name, String owner) throws Exception {
-        TopologyOutcome outcome =
+        Result<TopologyUpdate> outcome =
                 at.services()
                         .get(Messaging.class)
                         .topology()
                         .change(new DeclareQueue("/", name, true, false, owner, FieldTable.EMPTY))
                         .get(60, TimeUnit.SECONDS);
-        assertThat(outcome).isInstanceOf(TopologyOutcome.Done.class);
-        return Objects.requireNonNull(((TopologyOutcome.Done) outcome).queue());
+        assertThat(outcome).isInstanceOf(Result.Applied.class);
+        return Objects.requireNonNull(((Result.Applied<TopologyUpdate>) outcome).value().queue());
     }
 
     private QueueSession session(NodeCore at) {

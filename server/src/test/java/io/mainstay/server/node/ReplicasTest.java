@@ -3,6 +3,7 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.group.GroupKind;
@@ -19,7 +20,7 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -82,7 +83,10 @@ class ReplicasTest {
     private static QueueView declare(NodeCore node, String name, FieldTable arguments)
             throws Exception {
         DeclareQueue wish = new DeclareQueue("/", name, true, false, "", arguments);
-        Done done = (Done) messaging(node).topology().change(wish).get(60, TimeUnit.SECONDS);
+        TopologyUpdate done =
+                ((Result.Applied<TopologyUpdate>)
+                                messaging(node).topology().change(wish).get(60, TimeUnit.SECONDS))
+                        .value();
         return java.util.Objects.requireNonNull(done.queue());
     }
 

@@ -7,7 +7,7 @@ public interface DeliveryListener {
     void onSubscribed(QueueConsumer consumer);
 
     /// Called when the subscription is rejected. No deliveries follow.
-    void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message);
+    void onRejected(QueueConsumer consumer, MessagingError reason, String message);
 
     /// Delivers a message. The listener may retain its bytes but must not modify them.
     void onDelivery(QueueConsumer consumer, Delivery delivery);

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.Tag;
 
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 /// message that any session published and [flushed][#flush] earlier, whether confirmed or not.
 ///
 /// If a queue's raft group is out of service, an operation waits for it to recover. The operation
-/// is rejected as [TopologyOutcome.Reason#INACCESSIBLE] after ten seconds, or immediately if the
+/// is rejected as [MessagingError#INACCESSIBLE] after ten seconds, or immediately if the
 /// group cannot recover on its own. The queue's consumers are cancelled as soon as the group goes
 /// out of service.
 public interface QueueSession extends AutoCloseable {
@@ -85,7 +86,7 @@ public interface QueueSession extends AutoCloseable {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<TopologyOutcome.Rejected> onFailure);
+            Consumer<Result.Rejected<?>> onFailure);
 
     /// Drops the ready messages and keeps the unacked ones. Calls back with the number of messages
     /// dropped.
@@ -99,9 +100,7 @@ public interface QueueSession extends AutoCloseable {
     /// @param done receives [QueueStats#NONE] if the queue was deleted
     /// @param onFailure called instead of `done` if the queue is inaccessible
     void inspect(
-            QueueView queue,
-            Consumer<QueueStats> done,
-            Consumer<TopologyOutcome.Rejected> onFailure);
+            QueueView queue, Consumer<QueueStats> done, Consumer<Result.Rejected<?>> onFailure);
 
     /// Commits a transaction's publishes and settlements. For the queues of one raft group this is
     /// atomic: after a crash, either all of them or none have taken effect. `done` receives true
@@ -243,13 +242,13 @@ public interface QueueSession extends AutoCloseable {
         /// Only for a request with a max size.
         record TooLarge(int bodyBytes) implements GetOutcome {}
 
-        record Failed(TopologyOutcome.Reason reason, String message) implements GetOutcome {}
+        record Failed(MessagingError reason, String message) implements GetOutcome {}
     }
 
     sealed interface CountOutcome {
         record Done(long messages) implements CountOutcome {}
 
-        record Rejected(TopologyOutcome.Reason reason, String message) implements CountOutcome {}
+        record Rejected(MessagingError reason, String message) implements CountOutcome {}
     }
 
     /// The publishes and settlements that a transaction buffers until it commits.

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 
 import java.util.concurrent.CompletableFuture;
@@ -13,18 +14,18 @@ public interface Topology {
 
     /// Applies a change. When the future completes, [#view()] includes the change. The future
     /// completes on a messaging thread, so callers must move any work to their own thread.
-    CompletableFuture<TopologyOutcome> change(TopologyChange change);
+    CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change);
 
-    /// Like [#change], but the outcome is [TopologyOutcome.Rejected#CONDITION_FAILED] unless the condition holds
+    /// Like [#change], but the outcome is [TopologyUpdate#CONDITION_FAILED] unless the condition holds
     /// for the resource's [version][TopologyVersions]. This default checks only the local view; a node
     /// lets the state machine decide.
     ///
     /// @param change puts a virtual host, a policy, a permission or a limit
-    default CompletableFuture<TopologyOutcome> changeIf(
+    default CompletableFuture<Result<TopologyUpdate>> changeIf(
             WriteCondition condition, TopologyChange change) {
         return condition.holds(TopologyVersions.replacedBy(change, view()))
                 ? change(change)
-                : CompletableFuture.completedFuture(TopologyOutcome.Rejected.CONDITION_FAILED);
+                : CompletableFuture.completedFuture(TopologyUpdate.CONDITION_FAILED);
     }
 
     /// Completes when [#view()] includes every change that was acknowledged on any node before this
@@ -43,5 +44,5 @@ public interface Topology {
     /// connection closes, or at the next start.
     ///
     /// @param owner the connection's id
-    CompletableFuture<TopologyOutcome> onConnectionClosed(String owner);
+    CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner);
 }

@@ -5,12 +5,12 @@ import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -257,12 +257,11 @@ public final class ClientConsumer {
         }
 
         @Override
-        public void onRejected(
-                QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+        public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
             markCancelled();
             // A queue denies access only when the new consumer or an existing one is exclusive.
             end(
-                    reason == TopologyOutcome.Reason.ACCESS_REFUSED
+                    reason == MessagingError.ACCESS_REFUSED
                             ? new ClientException(Kind.QUEUE_LOCKED, message)
                             : ClientException.of(reason, message));
         }

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.client;
 
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 
 import org.slf4j.Logger;
@@ -31,9 +32,9 @@ public class ClientException extends Exception {
         return new ClientException(Kind.UNKNOWN, "internal error: see the node's log");
     }
 
-    public static ClientException of(TopologyOutcome.Reason reason, String message) {
+    public static ClientException of(Result.Reason reason, String message) {
         return new ClientException(
-                switch (reason) {
+                switch (MessagingError.of(reason)) {
                     case NOT_FOUND -> Kind.NOT_FOUND;
                     case PRECONDITION_FAILED, COMMAND_INVALID -> Kind.INVALID;
                     case ACCESS_REFUSED -> Kind.ACCESS_REFUSED;

@@ -3,6 +3,7 @@ package io.mainstay.messaging.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -10,8 +11,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
@@ -36,7 +36,7 @@ public final class ClientTopology {
     }
 
     /// Authorizes and applies a change to an exchange or a binding, or declares a queue.
-    public CompletableFuture<Done> change(TopologyChange change) {
+    public CompletableFuture<TopologyUpdate> change(TopologyChange change) {
         return retrying(
                 () -> {
                     checkNames(change);
@@ -45,12 +45,12 @@ public final class ClientTopology {
     }
 
     /// Applies a change that the server makes on its own authority, without the user's permissions.
-    public CompletableFuture<Done> changeUnchecked(TopologyChange change) {
+    public CompletableFuture<TopologyUpdate> changeUnchecked(TopologyChange change) {
         return retrying(() -> propose(change));
     }
 
-    private CompletableFuture<Done> propose(TopologyChange change) {
-        CompletableFuture<Done> result = new CompletableFuture<>();
+    private CompletableFuture<TopologyUpdate> propose(TopologyChange change) {
+        CompletableFuture<TopologyUpdate> result = new CompletableFuture<>();
         core.change(change, outcome -> complete(result, outcome));
         return result;
     }
@@ -60,19 +60,21 @@ public final class ClientTopology {
         return retrying(
                         () ->
                                 ScheduledDelivery.queue(client.vhost()) != null
-                                        ? CompletableFuture.completedFuture(Done.UNCHANGED)
+                                        ? CompletableFuture.completedFuture(
+                                                TopologyUpdate.UNCHANGED.value())
                                         : propose(
                                                 ScheduledDelivery.declaration(client.vhostName())))
                 .thenAccept(_ -> {});
     }
 
     /// Completes a future with the outcome of a change.
-    public static void complete(CompletableFuture<Done> result, TopologyOutcome outcome) {
+    public static void complete(
+            CompletableFuture<TopologyUpdate> result, Result<TopologyUpdate> outcome) {
         switch (outcome) {
-            case Done done -> result.complete(done);
-            case TopologyOutcome.Rejected(var reason, String message) ->
+            case Result.Applied(TopologyUpdate done) -> result.complete(done);
+            case Result.Rejected(var reason, String message) ->
                     result.completeExceptionally(ClientException.of(reason, message));
-            case TopologyOutcome.Unknown(String message) ->
+            case Result.Unknown(String message) ->
                     result.completeExceptionally(new ClientException(Kind.UNKNOWN, message));
         }
     }
@@ -135,14 +137,14 @@ public final class ClientTopology {
                         _ -> queue(name).exceptionallyCompose(_ -> declared));
     }
 
-    public CompletableFuture<Done> bind(
+    public CompletableFuture<TopologyUpdate> bind(
             String queue, String exchange, String key, FieldTable arguments) {
         return change(
                 new TopologyChange.Bind(
                         client.vhostName(), exchange, queue, false, key, arguments));
     }
 
-    public CompletableFuture<Done> unbind(
+    public CompletableFuture<TopologyUpdate> unbind(
             String queue, String exchange, String key, FieldTable arguments) {
         return change(
                 new TopologyChange.Unbind(

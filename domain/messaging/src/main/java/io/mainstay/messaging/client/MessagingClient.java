@@ -1,12 +1,13 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.common.memory.PoolKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
@@ -268,11 +269,12 @@ public final class MessagingClient<E extends Exception> {
     /// Proposes a change that [TopologyAuthorizer] has passed. An unknown outcome is retried, which is safe for every change. Retries stop at [#close], so that the deletion of the exclusive queues remains the connection's last change.
     ///
     /// @param done runs once, on the event loop, even after the connection has closed
-    public void change(TopologyChange change, Consumer<TopologyOutcome> done) {
+    public void change(TopologyChange change, Consumer<Result<TopologyUpdate>> done) {
         change(change, MAX_ATTEMPTS, done);
     }
 
-    private void change(TopologyChange change, int attemptsLeft, Consumer<TopologyOutcome> done) {
+    private void change(
+            TopologyChange change, int attemptsLeft, Consumer<Result<TopologyUpdate>> done) {
         services.messaging()
                 .topology()
                 .change(change)
@@ -291,13 +293,13 @@ public final class MessagingClient<E extends Exception> {
     private void onChangeCompleted(
             TopologyChange change,
             int attemptsLeft,
-            @Nullable TopologyOutcome outcome,
+            @Nullable Result<TopologyUpdate> outcome,
             @Nullable Throwable error,
-            Consumer<TopologyOutcome> done) {
+            Consumer<Result<TopologyUpdate>> done) {
         if (error != null || outcome == null) {
             LOG.error("Topology change {} failed", change, error);
-            done.accept(new TopologyOutcome.Unknown("see the node's log"));
-        } else if (outcome instanceof TopologyOutcome.Unknown && attemptsLeft > 1 && !closed) {
+            done.accept(new Result.Unknown<>("see the node's log"));
+        } else if (outcome instanceof Result.Unknown && attemptsLeft > 1 && !closed) {
             change(change, attemptsLeft - 1, done);
         } else {
             done.accept(outcome);

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.client;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.MessagingProtocol;
@@ -14,7 +15,6 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingPublish;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> onFailure) {
+            Consumer<Rejected<?>> onFailure) {
         QueueSession session = open();
         session.peek(queue, max, maxBytes, closing(session, done), closing(session, onFailure));
     }
@@ -181,7 +181,7 @@ public record RequestClient(Messaging messaging, Executor eventLoop, String name
             int limit,
             BooleanSupplier isCancelled,
             Consumer<Moved> done,
-            Consumer<Rejected> onFailure) {
+            Consumer<Rejected<?>> onFailure) {
         QueueSession session = open();
         MessageMover mover =
                 new MessageMover(session, source, target, isCancelled, closing(session, done));

@@ -1,13 +1,15 @@
 package io.mainstay.messaging.fanout;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.client.ConnectionWindow;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.StoredMessage;
@@ -32,7 +34,7 @@ final class FanoutQueue implements DeliveryListener {
     private static final class Binding {
         final String key;
         final Set<FanoutSubscriber> subscribers = new HashSet<>(2);
-        final ArrayList<Consumer<TopologyOutcome>> waiters = new ArrayList<>();
+        final ArrayList<Consumer<Result<TopologyUpdate>>> waiters = new ArrayList<>();
 
         /// Whether the binding is known to be in the topology.
         boolean isBound;
@@ -43,7 +45,7 @@ final class FanoutQueue implements DeliveryListener {
             this.key = key;
         }
 
-        void complete(TopologyOutcome outcome) {
+        void complete(Result<TopologyUpdate> outcome) {
             waiters.forEach(waiter -> waiter.accept(outcome));
             waiters.clear();
             waiters.trimToSize();
@@ -83,7 +85,8 @@ final class FanoutQueue implements DeliveryListener {
         change(
                 new TopologyChange.DeclareQueue(vhost, name, false, false, name, arguments),
                 outcome -> {
-                    if (outcome instanceof TopologyOutcome.Done done && done.queue() != null) {
+                    if (outcome instanceof Result.Applied(TopologyUpdate done)
+                            && done.queue() != null) {
                         session.consume(
                                 done.queue(),
                                 new QueueSession.ConsumerSpec(
@@ -101,13 +104,13 @@ final class FanoutQueue implements DeliveryListener {
                 });
     }
 
-    private void change(TopologyChange change, Consumer<TopologyOutcome> done) {
+    private void change(TopologyChange change, Consumer<Result<TopologyUpdate>> done) {
         var _ =
                 topology.change(change)
                         .thenAccept(outcome -> thread.execute(() -> done.accept(outcome)));
     }
 
-    void add(String key, FanoutSubscriber subscriber, Consumer<TopologyOutcome> done) {
+    void add(String key, FanoutSubscriber subscriber, Consumer<Result<TopologyUpdate>> done) {
         Binding binding = bindings.computeIfAbsent(key, Binding::new);
         trie.put(key, binding);
         binding.subscribers.add(subscriber);
@@ -128,7 +131,7 @@ final class FanoutQueue implements DeliveryListener {
             return;
         }
         if (binding.isBound || binding.subscribers.isEmpty()) {
-            binding.complete(TopologyOutcome.Done.UNCHANGED);
+            binding.complete(TopologyUpdate.UNCHANGED);
         }
         if (binding.subscribers.isEmpty()) {
             unbind(binding);
@@ -144,7 +147,7 @@ final class FanoutQueue implements DeliveryListener {
                         vhost, TopicFanout.EXCHANGE, name, false, binding.key, FieldTable.EMPTY),
                 outcome -> {
                     binding.isChanging = false;
-                    binding.isBound = outcome instanceof TopologyOutcome.Done;
+                    binding.isBound = outcome.isApplied();
                     if (!binding.isBound) {
                         binding.subscribers.clear();
                     }
@@ -163,7 +166,7 @@ final class FanoutQueue implements DeliveryListener {
                     binding.isChanging = false;
                     if (!binding.waiters.isEmpty()) {
                         reconcile(binding);
-                    } else if (outcome instanceof TopologyOutcome.Done) {
+                    } else if (outcome.isApplied()) {
                         bindings.remove(binding.key);
                         trie.remove(binding.key);
                     }
@@ -174,7 +177,7 @@ final class FanoutQueue implements DeliveryListener {
     void cleanUp() {
         bindings.values().forEach(this::reconcile);
         if (bindings.isEmpty()) {
-            close(TopologyOutcome.Done.UNCHANGED);
+            close(TopologyUpdate.UNCHANGED);
         }
     }
 
@@ -182,7 +185,7 @@ final class FanoutQueue implements DeliveryListener {
         return closed;
     }
 
-    private void close(TopologyOutcome outcome) {
+    private void close(Result<TopologyUpdate> outcome) {
         if (!closed) {
             closed = true;
             bindings.values().forEach(binding -> binding.complete(outcome));
@@ -204,8 +207,8 @@ final class FanoutQueue implements DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer rejected, TopologyOutcome.Reason reason, String message) {
-        close(new TopologyOutcome.Rejected(reason, message));
+    public void onRejected(QueueConsumer rejected, MessagingError reason, String message) {
+        close(new Result.Rejected<>(reason, message));
     }
 
     @Override
@@ -265,7 +268,7 @@ final class FanoutQueue implements DeliveryListener {
 
     @Override
     public void onCancelled(QueueConsumer cancelled, String reason) {
-        close(new TopologyOutcome.Rejected(TopologyOutcome.Reason.UNAVAILABLE, reason));
+        close(new Result.Rejected<>(MessagingError.UNAVAILABLE, reason));
         bindings.values()
                 .forEach(binding -> binding.subscribers.forEach(each -> each.fail(reason)));
     }

@@ -2,7 +2,9 @@ package io.mainstay.messaging.fanout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.MessagingError;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
@@ -35,12 +37,12 @@ public final class FanoutSubscriber implements AutoCloseable {
         this.listener = listener;
     }
 
-    /// Adds a binding key; idempotent. After [TopologyOutcome.Done], all nodes route to it. Messages may arrive earlier.
-    public void bind(String key, Consumer<TopologyOutcome> done) {
+    /// Adds a binding key; idempotent. After [Result.Applied], all nodes route to it. Messages may arrive earlier.
+    public void bind(String key, Consumer<Result<TopologyUpdate>> done) {
         if (closed || key.getBytes(UTF_8).length > TopologyLimits.MAX_NAME_BYTES) {
             done.accept(
-                    new TopologyOutcome.Rejected(
-                            TopologyOutcome.Reason.PRECONDITION_FAILED,
+                    new Result.Rejected<>(
+                            MessagingError.PRECONDITION_FAILED,
                             closed
                                     ? "The subscriber is closed"
                                     : "The binding key is longer than %d bytes"
@@ -57,7 +59,7 @@ public final class FanoutSubscriber implements AutoCloseable {
                             key,
                             this,
                             outcome -> {
-                                if (!(outcome instanceof TopologyOutcome.Done)) {
+                                if (!outcome.isApplied()) {
                                     keys.remove(key);
                                 }
                                 execute(eventLoop, () -> done.accept(outcome));

@@ -3,7 +3,7 @@ package io.mainstay.messaging.jms;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.BrokerClient;
@@ -180,7 +180,7 @@ final class JmsQueueProvisioner {
                 .thenAccept(_ -> {});
     }
 
-    private CompletableFuture<TopologyOutcome.Done> apply(TopologyChange change) {
+    private CompletableFuture<TopologyUpdate> apply(TopologyChange change) {
         return client.topology().changeUnchecked(change);
     }
 }

@@ -2,7 +2,8 @@ package io.mainstay.messaging.mqtt;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
@@ -230,10 +231,10 @@ final class MqttSubscriptions implements FanoutListener {
                 MqttTopics.bindingKey(subscription.filter()),
                 outcome -> {
                     switch (outcome) {
-                        case TopologyOutcome.Done _ -> bound.complete(null);
-                        case TopologyOutcome.Rejected(var reason, String message) ->
+                        case Result.Applied(TopologyUpdate _) -> bound.complete(null);
+                        case Result.Rejected(var reason, String message) ->
                                 bound.completeExceptionally(ClientException.of(reason, message));
-                        case TopologyOutcome.Unknown(String message) ->
+                        case Result.Unknown(String message) ->
                                 bound.completeExceptionally(
                                         new ClientException(Kind.UNKNOWN, message));
                     }

@@ -1,12 +1,13 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 
 import java.util.List;
@@ -119,12 +120,12 @@ final class ClusterWideTopology implements Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
+    public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
         return local.change(change).thenCompose(this::awaitVisibleOnAllNodes);
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> changeIf(
+    public CompletableFuture<Result<TopologyUpdate>> changeIf(
             WriteCondition condition, TopologyChange change) {
         return local.changeIf(condition, change).thenCompose(this::awaitVisibleOnAllNodes);
     }
@@ -140,16 +141,17 @@ final class ClusterWideTopology implements Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+    public CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner) {
         return local.onConnectionClosed(owner);
     }
 
-    private CompletableFuture<TopologyOutcome> awaitVisibleOnAllNodes(TopologyOutcome outcome) {
+    private CompletableFuture<Result<TopologyUpdate>> awaitVisibleOnAllNodes(
+            Result<TopologyUpdate> outcome) {
         long revision = view().revision();
-        if (revision <= clusterRevision || !(outcome instanceof TopologyOutcome.Done)) {
+        if (revision <= clusterRevision || !outcome.isApplied()) {
             return CompletableFuture.completedFuture(outcome);
         }
-        CompletableFuture<TopologyOutcome> result = new CompletableFuture<>();
+        CompletableFuture<Result<TopologyUpdate>> result = new CompletableFuture<>();
         synchronized (pendingChanges) {
             pendingChanges.merge(
                     revision, List.of(() -> result.complete(outcome)), ClusterWideTopology::concat);

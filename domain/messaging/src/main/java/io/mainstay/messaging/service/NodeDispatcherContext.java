@@ -7,7 +7,6 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
@@ -141,7 +140,7 @@ record NodeDispatcherContext(
         router.deleteQueue(
                 view,
                 outcome -> {
-                    if (!(outcome instanceof TopologyOutcome.Done)) {
+                    if (!outcome.isApplied()) {
                         LOG.warn(
                                 "Failed to automatically delete queue '{}' in vhost '{}':" + " {}",
                                 view.name(),

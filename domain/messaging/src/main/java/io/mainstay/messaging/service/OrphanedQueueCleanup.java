@@ -1,7 +1,8 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 
@@ -21,7 +22,7 @@ final class OrphanedQueueCleanup {
 
     private final Supplier<Set<Integer>> lostGroups;
     private final Supplier<TopologyView> topology;
-    private final BiConsumer<QueueView, Consumer<TopologyOutcome>> delete;
+    private final BiConsumer<QueueView, Consumer<Result<TopologyUpdate>>> delete;
 
     /// The lost groups whose queues have been deleted.
     private volatile Set<Integer> cleanedGroups = Set.of();
@@ -30,7 +31,7 @@ final class OrphanedQueueCleanup {
     OrphanedQueueCleanup(
             Supplier<Set<Integer>> lostGroups,
             Supplier<TopologyView> topology,
-            BiConsumer<QueueView, Consumer<TopologyOutcome>> delete) {
+            BiConsumer<QueueView, Consumer<Result<TopologyUpdate>>> delete) {
         this.lostGroups = lostGroups;
         this.topology = topology;
         this.delete = delete;
@@ -52,8 +53,8 @@ final class OrphanedQueueCleanup {
         }
     }
 
-    private void onDeleteOutcome(QueueView queue, TopologyOutcome outcome) {
-        if (outcome instanceof TopologyOutcome.Done) {
+    private void onDeleteOutcome(QueueView queue, Result<TopologyUpdate> outcome) {
+        if (outcome.isApplied()) {
             LOG.warn(
                     "Deleted queue '{}' in vhost '{}': all its replicas were on nodes that were removed from the cluster",
                     queue.name(),

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
@@ -11,7 +12,7 @@ import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -138,7 +139,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     }
 
     @Override
-    public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+    public void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
         topology.get()
                 .change(new TopologyChange.DeleteQueue(queue.vhost(), queue.name(), queue.id()))
                 .thenAccept(done);

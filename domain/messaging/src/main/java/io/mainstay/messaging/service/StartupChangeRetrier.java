@@ -1,9 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
-import io.mainstay.messaging.api.TopologyOutcome.Unknown;
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.platform.Clock;
 
 import java.io.IOException;
@@ -30,36 +28,30 @@ final class StartupChangeRetrier {
     ///     because a restart would not reach more nodes
     /// @throws IOException with a message for the operator
     static void applyWithRetry(
-            Supplier<CompletableFuture<TopologyOutcome>> change,
+            Supplier<CompletableFuture<Result<TopologyUpdate>>> change,
             Duration timeout,
             BooleanSupplier peersUnreachable,
             Clock clock)
             throws IOException, InterruptedException {
         long deadline = clock.nanoTime() + timeout.toNanos();
         while (true) {
-            TopologyOutcome outcome;
+            Result<TopologyUpdate> outcome;
             try {
                 outcome = change.get().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 throw new IOException("Messaging failed to start: " + e, e);
             }
-            if (outcome instanceof TopologyOutcome.Done) {
+            if (outcome.isApplied()) {
                 return;
             }
             boolean waitingForPeers = peersUnreachable.getAsBoolean();
             if (waitingForPeers) {
                 deadline = clock.nanoTime() + timeout.toNanos();
             }
-            if (!isRetriable(outcome) || !waitingForPeers && clock.nanoTime() - deadline >= 0) {
+            if (!outcome.isRetriable() || !waitingForPeers && clock.nanoTime() - deadline >= 0) {
                 throw new IOException("Messaging failed to start: " + outcome);
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
         }
-    }
-
-    private static boolean isRetriable(TopologyOutcome outcome) {
-        return outcome instanceof Unknown
-                || outcome instanceof Rejected(Reason reason, String _)
-                        && (reason == Reason.UNAVAILABLE || reason == Reason.INACCESSIBLE);
     }
 }

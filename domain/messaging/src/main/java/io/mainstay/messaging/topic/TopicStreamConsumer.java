@@ -4,6 +4,7 @@ import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessageSelector;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
@@ -14,7 +15,6 @@ import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
 import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -107,15 +107,15 @@ final class TopicStreamConsumer implements QueueConsumer {
         topicId = topics.topicId(source.topic());
         int partitions = topics.partitionCount(source.topic());
         if (!error.isEmpty()) {
-            reject(Reason.ACCESS_REFUSED, error);
+            reject(MessagingError.ACCESS_REFUSED, error);
         } else if (partitions > 1 && source.partition() == TopicBackedStream.ALL_PARTITIONS) {
             reject(
-                    Reason.PRECONDITION_FAILED,
+                    MessagingError.PRECONDITION_FAILED,
                     "topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
                             .formatted(source.topicName(), partitions, partitions - 1));
         } else if (partition >= partitions) {
             reject(
-                    Reason.NOT_FOUND,
+                    MessagingError.NOT_FOUND,
                     "topic '%s' has no partition %d".formatted(source.topicName(), partition));
         } else {
             var _ =
@@ -125,7 +125,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
     }
 
-    private void reject(Reason reason, String message) {
+    private void reject(MessagingError reason, String message) {
         if (!closed) {
             close();
             listener.onRejected(this, reason, message);
@@ -141,7 +141,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         } else if (spec.offset() instanceof StreamOffset.At(long number)) {
             subscribeAt(Math.max(0, number));
         } else {
-            reject(Reason.INACCESSIBLE, source.unavailableMessage());
+            reject(MessagingError.INACCESSIBLE, source.unavailableMessage());
         }
     }
 
@@ -171,7 +171,7 @@ final class TopicStreamConsumer implements QueueConsumer {
             subscribeSince(timeMs, current, attempt + 1);
         } else {
             reject(
-                    Reason.INACCESSIBLE,
+                    MessagingError.INACCESSIBLE,
                     "the search by timestamp in topic '%s' failed; retry, or give a numeric offset"
                             .formatted(source.topicName()));
         }

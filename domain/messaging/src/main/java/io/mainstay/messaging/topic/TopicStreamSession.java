@@ -1,7 +1,9 @@
 package io.mainstay.messaging.topic;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
@@ -9,8 +11,6 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.leader.CompletionCountdown;
 import io.mainstay.messaging.queue.session.PublishOutcomeAggregator;
 
@@ -153,7 +153,7 @@ final class TopicStreamSession implements QueueSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> onFailure) {
+            Consumer<Rejected<?>> onFailure) {
         TopicBackedStream topic = TopicBackedStream.of(queue);
         TopicRecordAccess records = topic == null ? null : streams.records();
         if (topic == null || records == null) {
@@ -172,7 +172,9 @@ final class TopicStreamSession implements QueueSession {
                                         done.accept(toDeliveries(queue, result, max));
                                     } else {
                                         onFailure.accept(
-                                                new Rejected(Reason.INACCESSIBLE, result.error()));
+                                                new Rejected<>(
+                                                        MessagingError.INACCESSIBLE,
+                                                        result.error()));
                                     }
                                 }));
     }
@@ -205,7 +207,8 @@ final class TopicStreamSession implements QueueSession {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> onFailure) {
+    public void inspect(
+            QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> onFailure) {
         TopicBackedStream topic = TopicBackedStream.of(queue);
         TopicRecordAccess records = topic == null ? null : streams.records();
         if (topic == null || records == null) {

@@ -3,11 +3,12 @@ package io.mainstay.messaging.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.PersistentMap;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.VhostPermissionTable;
@@ -30,7 +31,7 @@ class ClusterWideTopologyTest {
 
     /// Completes changes under the test's control.
     private static final class FakeLocalTopology implements Topology {
-        final Queue<CompletableFuture<TopologyOutcome>> changes = new ArrayDeque<>();
+        final Queue<CompletableFuture<Result<TopologyUpdate>>> changes = new ArrayDeque<>();
         private long revision;
 
         @Override
@@ -44,8 +45,8 @@ class ClusterWideTopologyTest {
         }
 
         @Override
-        public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
-            CompletableFuture<TopologyOutcome> response = new CompletableFuture<>();
+        public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
+            CompletableFuture<Result<TopologyUpdate>> response = new CompletableFuture<>();
             changes.add(response);
             return response;
         }
@@ -56,7 +57,7 @@ class ClusterWideTopologyTest {
         }
 
         @Override
-        public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+        public CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner) {
             throw new UnsupportedOperationException();
         }
     }
@@ -91,7 +92,7 @@ class ClusterWideTopologyTest {
     private final ClusterWideTopology clusterTopology =
             new ClusterWideTopology(local, new PeerRpc(peer), node -> true);
 
-    private CompletableFuture<TopologyOutcome> change() {
+    private CompletableFuture<Result<TopologyUpdate>> change() {
         return clusterTopology.change(new TopologyChange.DeleteVhost("any"));
     }
 
@@ -101,7 +102,7 @@ class ClusterWideTopologyTest {
     }
 
     private void completeLocalChange() {
-        local.changes.remove().complete(TopologyOutcome.Done.CHANGED);
+        local.changes.remove().complete(TopologyUpdate.CHANGED);
     }
 
     private void confirmOnPeer() {
@@ -110,7 +111,7 @@ class ClusterWideTopologyTest {
 
     @Test
     void changeCompletesWhenVisibleOnThePeer() {
-        CompletableFuture<TopologyOutcome> first = change();
+        CompletableFuture<Result<TopologyUpdate>> first = change();
         makeVisibleLocally();
         completeLocalChange();
         assertThat(first).isNotDone();
@@ -120,8 +121,8 @@ class ClusterWideTopologyTest {
 
     @Test
     void changeAppliedAfterTheRequestStartsANewRound() {
-        CompletableFuture<TopologyOutcome> first = change();
-        CompletableFuture<TopologyOutcome> second = change();
+        CompletableFuture<Result<TopologyUpdate>> first = change();
+        CompletableFuture<Result<TopologyUpdate>> second = change();
         makeVisibleLocally();
         completeLocalChange();
         makeVisibleLocally();
@@ -135,12 +136,12 @@ class ClusterWideTopologyTest {
 
     @Test
     void unresponsiveNodeIsWaitedForOnlyOnce() {
-        CompletableFuture<TopologyOutcome> first = change();
+        CompletableFuture<Result<TopologyUpdate>> first = change();
         makeVisibleLocally();
         completeLocalChange();
         peer.requests.remove().completeExceptionally(new IllegalStateException("too late"));
         assertThat(first).isCompleted();
-        CompletableFuture<TopologyOutcome> second = change();
+        CompletableFuture<Result<TopologyUpdate>> second = change();
         makeVisibleLocally();
         completeLocalChange();
         assertThat(second).isCompleted();

@@ -6,11 +6,13 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessageSelector;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -20,7 +22,7 @@ import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
@@ -159,7 +161,7 @@ class ConsumerOptionsTest {
     void scheduledMessagesPassTheFiltersOfTheirExchangesBindings() throws Exception {
         QueueView queue = node.declare("scheduled");
         assertThat(bind(queue, table(MessageSelector.BINDING_ARGUMENT, "n >")))
-                .isInstanceOf(TopologyOutcome.Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         bind(
                 queue,
                 table(MessageSelector.BINDING_ARGUMENT, "n > 0 AND JMSDeliveryMode = 'PERSISTENT'")
@@ -199,7 +201,7 @@ class ConsumerOptionsTest {
         assertThat(new Receiver(output, "", false).drain(9)).isEmpty();
     }
 
-    private TopologyOutcome bind(QueueView queue, FieldTable arguments) throws Exception {
+    private Result<TopologyUpdate> bind(QueueView queue, FieldTable arguments) throws Exception {
         return node.messaging
                 .topology()
                 .change(
@@ -289,8 +291,7 @@ class ConsumerOptionsTest {
         public void onSubscribed(QueueConsumer source) {}
 
         @Override
-        public void onRejected(
-                QueueConsumer source, TopologyOutcome.Reason reason, String message) {}
+        public void onRejected(QueueConsumer source, MessagingError reason, String message) {}
 
         @Override
         public void onCancelled(QueueConsumer source, String reason) {}

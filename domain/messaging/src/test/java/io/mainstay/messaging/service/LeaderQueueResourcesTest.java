@@ -8,6 +8,7 @@ import io.mainstay.kernel.journal.Journal;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -20,7 +21,6 @@ import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
@@ -181,8 +181,7 @@ class LeaderQueueResourcesTest {
         }
 
         @Override
-        public void onRejected(
-                QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+        public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
             subscribed.completeExceptionally(new AssertionError(message));
         }
 

@@ -5,6 +5,7 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -18,7 +19,7 @@ import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -160,7 +161,10 @@ final class MessagingTestNode implements AutoCloseable {
         DeclareQueue request = new DeclareQueue(VHOST, name, true, false, "", arguments);
         return Objects.requireNonNull(topology)
                 .change(request)
-                .thenApply(outcome -> Objects.requireNonNull(((Done) outcome).queue()))
+                .thenApply(
+                        outcome ->
+                                Objects.requireNonNull(
+                                        ((Result.Applied<TopologyUpdate>) outcome).value().queue()))
                 .toCompletableFuture();
     }
 

@@ -4,6 +4,7 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
@@ -12,14 +13,14 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.topology.service.TopologyService;
@@ -129,7 +130,10 @@ class PoisonedGroupTest {
                 new DeclareQueue(
                         VHOST, name, durable, false, "", new FieldTable(java.util.Map.of()));
         return Objects.requireNonNull(
-                ((Done) topology.change(request).get(60, TimeUnit.SECONDS)).queue());
+                ((Result.Applied<TopologyUpdate>)
+                                topology.change(request).get(60, TimeUnit.SECONDS))
+                        .value()
+                        .queue());
     }
 
     private PublishOutcome publish(QueueView queue) throws Exception {
@@ -175,7 +179,7 @@ class PoisonedGroupTest {
                 .isInstanceOfSatisfying(
                         GetOutcome.Failed.class,
                         failed -> {
-                            assertThat(failed.reason()).isEqualTo(Reason.INACCESSIBLE);
+                            assertThat(failed.reason()).isEqualTo(MessagingError.INACCESSIBLE);
                             assertThat(failed.message())
                                     .isEqualTo(
                                             "queue 'durable' in vhost '/' is down or inaccessible: its raft group 1 is out of service");

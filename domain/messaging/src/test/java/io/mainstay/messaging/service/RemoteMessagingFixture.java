@@ -1,11 +1,12 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -177,7 +178,7 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
     }
 
     @Override
-    public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+    public void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
         leaderMessaging.groupAccess().deleteQueue(queue, done);
     }
 

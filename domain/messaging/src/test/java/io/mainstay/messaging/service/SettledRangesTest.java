@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -14,7 +15,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.MessageProperties;
 
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +54,7 @@ class SettledRangesTest {
         public void onSubscribed(QueueConsumer consumer) {}
 
         @Override
-        public void onRejected(QueueConsumer consumer, Reason reason, String message) {}
+        public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {}
 
         @Override
         public void onDelivery(QueueConsumer consumer, Delivery delivery) {

@@ -4,6 +4,7 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -14,7 +15,7 @@ import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -80,7 +81,10 @@ final class SingleNodeMessaging implements AutoCloseable {
         DeclareQueue request =
                 new DeclareQueue(VHOST, name, durable, false, "", new FieldTable(arguments));
         return Objects.requireNonNull(
-                ((Done) topology.change(request).get(60, TimeUnit.SECONDS)).queue());
+                ((Result.Applied<TopologyUpdate>)
+                                topology.change(request).get(60, TimeUnit.SECONDS))
+                        .value()
+                        .queue());
     }
 
     @Override

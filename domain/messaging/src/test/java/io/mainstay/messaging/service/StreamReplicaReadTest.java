@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -14,7 +15,6 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 
@@ -115,7 +115,7 @@ class StreamReplicaReadTest {
         }
 
         @Override
-        public void onRejected(QueueConsumer result, Reason reason, String message) {
+        public void onRejected(QueueConsumer result, MessagingError reason, String message) {
             problems.add(message);
         }
 

@@ -6,6 +6,7 @@ import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
@@ -17,7 +18,6 @@ import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
 import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.junit.jupiter.api.Test;
@@ -262,7 +262,7 @@ class TopicStreamConsumerTest {
         public void onSubscribed(QueueConsumer subscribed) {}
 
         @Override
-        public void onRejected(QueueConsumer rejected, Reason reason, String message) {
+        public void onRejected(QueueConsumer rejected, MessagingError reason, String message) {
             throw new AssertionError(message);
         }
 

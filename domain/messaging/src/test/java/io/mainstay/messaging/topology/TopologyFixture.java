@@ -2,17 +2,17 @@ package io.mainstay.messaging.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
@@ -58,28 +58,28 @@ public final class TopologyFixture {
         return slots.groupOf(VHOST, name);
     }
 
-    public TopologyOutcome apply(TopologyCommand command) {
+    public Result<TopologyUpdate> apply(TopologyCommand command) {
         TopologyCommand decoded =
                 machine.decode(
                         TopologyCommand.CODEC.levelOf(command),
                         TopologyCommand.CODEC.encode(command));
         assertThat(decoded).isEqualTo(command);
-        TopologyOutcome outcome = machine.apply(++offset, 0, decoded).reply();
+        Result<TopologyUpdate> outcome = machine.apply(++offset, 0, decoded).reply();
         machine.publish(offset);
         return outcome;
     }
 
-    public TopologyOutcome change(TopologyChange change) {
+    public Result<TopologyUpdate> change(TopologyChange change) {
         return apply(new TopologyCommand.ApplyChange(1, change));
     }
 
     /// Applies a change that must succeed.
     public void assertApplied(TopologyChange change) {
-        assertThat(change(change)).isInstanceOf(Done.class);
+        assertThat(change(change)).isInstanceOf(Result.Applied.class);
     }
 
-    public void assertRejected(TopologyChange change, Reason reason, String message) {
-        assertThat(change(change)).isEqualTo(new Rejected(reason, message));
+    public void assertRejected(TopologyChange change, MessagingError reason, String message) {
+        assertThat(change(change)).isEqualTo(new Rejected<>(reason, message));
     }
 
     public TopologyView view() {

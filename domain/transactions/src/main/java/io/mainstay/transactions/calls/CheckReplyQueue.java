@@ -1,15 +1,17 @@
 package io.mainstay.transactions.calls;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
@@ -95,10 +97,10 @@ final class CheckReplyQueue implements DeliveryListener {
                 .thenAccept(outcome -> loop.execute(() -> onDeclared(outcome)));
     }
 
-    private void onDeclared(TopologyOutcome outcome) {
+    private void onDeclared(Result<TopologyUpdate> outcome) {
         VhostView view = messaging.topology().view().vhost(vhost);
         QueueView declared = view == null ? null : view.queue(queue);
-        if (!(outcome instanceof TopologyOutcome.Done) || declared == null) {
+        if (!outcome.isApplied() || declared == null) {
             onQueueLost("failed to declare the reply queue: " + outcome);
             return;
         }
@@ -126,7 +128,7 @@ final class CheckReplyQueue implements DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+    public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
         onQueueLost(message);
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
@@ -7,7 +8,7 @@ import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.client.BrokerClient;
 import io.netty.buffer.ByteBuf;
@@ -291,7 +292,7 @@ final class AmqpChannel {
     /// Authorizes and applies a topology change. Later methods wait until it completes.
     ///
     /// @param id the id of the requesting method
-    void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then)
+    void changeTopology(int id, TopologyChange change, Continuation<TopologyUpdate> then)
             throws AmqpException {
         TopologyChange authorized = connection.authorizer().authorize(change);
         pause();
@@ -303,12 +304,13 @@ final class AmqpChannel {
     }
 
     private static void onTopologyChanged(
-            TopologyOutcome outcome, Continuation<TopologyOutcome.Done> then) throws AmqpException {
+            Result<TopologyUpdate> outcome, Continuation<TopologyUpdate> then)
+            throws AmqpException {
         switch (outcome) {
-            case TopologyOutcome.Done done -> then.accept(done);
-            case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
+            case Result.Applied(TopologyUpdate done) -> then.accept(done);
+            case Result.Rejected(var reason, String message) ->
                     throw AmqpErrors.toAmqpException(reason, message);
-            case TopologyOutcome.Unknown(String message) ->
+            case Result.Unknown(String message) ->
                     throw new AmqpException(ReplyCode.INTERNAL_ERROR, message);
         }
     }

@@ -8,11 +8,11 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ChannelWindow;
 import io.mainstay.messaging.client.ClientErrors;
@@ -298,7 +298,7 @@ final class AmqpConsumeHandler {
                     throw new Check.InvariantViolation(
                             "basic.get has not retried after " + unhandled);
             case GetOutcome.Empty _ -> channel.out().basicGetEmpty(channel.number());
-            case GetOutcome.Failed(Reason reason, String message) ->
+            case GetOutcome.Failed(MessagingError reason, String message) ->
                     throw AmqpErrors.toAmqpException(reason, message);
         }
     }

@@ -1,8 +1,9 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.client.ClientErrors;
 
 /// Maps the errors of the messaging domain to AMQP's reply codes.
@@ -12,9 +13,9 @@ final class AmqpErrors implements ClientErrors<AmqpException> {
     private AmqpErrors() {}
 
     /// Maps a rejection reason of the messaging domain to an AMQP error.
-    static AmqpException toAmqpException(Reason reason, String message) {
+    static AmqpException toAmqpException(Result.Reason reason, String message) {
         ReplyCode code =
-                switch (reason) {
+                switch (MessagingError.of(reason)) {
                     case NOT_FOUND, INACCESSIBLE -> ReplyCode.NOT_FOUND;
                     case PRECONDITION_FAILED -> ReplyCode.PRECONDITION_FAILED;
                     case ACCESS_REFUSED -> ReplyCode.ACCESS_REFUSED;
@@ -22,7 +23,7 @@ final class AmqpErrors implements ClientErrors<AmqpException> {
                     case COMMAND_INVALID -> ReplyCode.COMMAND_INVALID;
                     case UNAVAILABLE -> ReplyCode.RESOURCE_ERROR;
                 };
-        return new AmqpException(code, message, reason == Reason.RESOURCE_LOCKED);
+        return new AmqpException(code, message, reason == MessagingError.RESOURCE_LOCKED);
     }
 
     @Override

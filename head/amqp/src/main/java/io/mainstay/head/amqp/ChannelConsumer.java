@@ -7,10 +7,10 @@ import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.client.ChannelWindow;
 import io.mainstay.messaging.client.DeliveryProperties;
 import io.mainstay.messaging.message.FieldTable;
@@ -134,7 +134,7 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+    public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
         consumeHandler.removeConsumer(this);
         channel.resumeWith(
                 MethodId.BASIC_CONSUME,
@@ -143,7 +143,7 @@ final class ChannelConsumer implements DeliveryListener {
                     AmqpException error = AmqpErrors.toAmqpException(it, message);
                     // A queue denies access only when the new consumer or an existing one is
                     // exclusive.
-                    boolean heldByOther = it == TopologyOutcome.Reason.ACCESS_REFUSED;
+                    boolean heldByOther = it == MessagingError.ACCESS_REFUSED;
                     throw new AmqpException(error.code(), message, heldByOther);
                 });
     }
@@ -204,7 +204,7 @@ final class ChannelConsumer implements DeliveryListener {
         consumeHandler.removeConsumer(this);
         if (!subscribed) {
             // Cancelled before the subscription completed: the client still waits for a response.
-            onRejected(consumer, TopologyOutcome.Reason.NOT_FOUND, reason);
+            onRejected(consumer, MessagingError.NOT_FOUND, reason);
             return;
         }
         if (channel.connection().peer().supports("consumer_cancel_notify")) {

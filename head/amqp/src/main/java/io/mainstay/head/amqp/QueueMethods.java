@@ -1,17 +1,17 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.DirectReplyRouter;
@@ -47,7 +47,7 @@ final class QueueMethods {
                 done -> onDeclared(done, declare.noWait()));
     }
 
-    private void onDeclared(Done done, boolean noWait) {
+    private void onDeclared(TopologyUpdate done, boolean noWait) {
         QueueView queue = Check.present(done.queue(), "declare result contains no queue");
         lastDeclared = queue.name();
         sendDeclareOk(queue, noWait, false);
@@ -131,10 +131,9 @@ final class QueueMethods {
     }
 
     /// A declaration has succeeded even if another client has deleted the queue since.
-    private void onInspectFailed(
-            QueueView queue, boolean isPassive, TopologyOutcome.Rejected rejection)
+    private void onInspectFailed(QueueView queue, boolean isPassive, Result.Rejected<?> rejection)
             throws AmqpException {
-        if (isPassive || rejection.reason() != TopologyOutcome.Reason.NOT_FOUND) {
+        if (isPassive || rejection.reason() != MessagingError.NOT_FOUND) {
             throw AmqpErrors.toAmqpException(rejection.reason(), rejection.message());
         }
         channel.out().queueDeclareOk(channel.number(), queue.name(), 0, 0);
@@ -227,8 +226,8 @@ final class QueueMethods {
     }
 
     private void onDeleted(CountOutcome outcome, boolean noWait) throws AmqpException {
-        if (outcome instanceof CountOutcome.Rejected(Reason reason, String message)
-                && reason == Reason.NOT_FOUND) {
+        if (outcome instanceof CountOutcome.Rejected(MessagingError reason, String message)
+                && reason == MessagingError.NOT_FOUND) {
             // Another client deleted the queue first, which counts as success.
             sendMessageCount(new CountOutcome.Done(0), noWait, MethodId.QUEUE_DELETE_OK);
             return;
@@ -244,7 +243,7 @@ final class QueueMethods {
                     channel.out().messageCount(channel.number(), id, messages);
                 }
             }
-            case CountOutcome.Rejected(Reason reason, String message) ->
+            case CountOutcome.Rejected(MessagingError reason, String message) ->
                     throw AmqpErrors.toAmqpException(reason, message);
         }
     }

@@ -12,6 +12,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
+import io.mainstay.common.Result;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
@@ -20,7 +21,6 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -230,7 +230,7 @@ class AmqpUsersTest {
 
     private void applyChange(TopologyChange change) {
         assertThat(messaging.apply(new TopologyCommand.ApplyChange(1, change)))
-                .isInstanceOf(TopologyOutcome.Done.class);
+                .isInstanceOf(Result.Applied.class);
     }
 
     @Test

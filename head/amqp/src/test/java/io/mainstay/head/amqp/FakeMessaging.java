@@ -1,5 +1,6 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
@@ -9,7 +10,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -52,8 +53,8 @@ final class FakeMessaging implements Messaging, Topology {
         apply(new TopologyCommand.Boot(1));
     }
 
-    synchronized TopologyOutcome apply(TopologyCommand command) {
-        TopologyOutcome outcome = machine.apply(++offset, 0, command).reply();
+    synchronized Result<TopologyUpdate> apply(TopologyCommand command) {
+        Result<TopologyUpdate> outcome = machine.apply(++offset, 0, command).reply();
         machine.publish(offset);
         for (FakeQueue queue : List.copyOf(queues.values())) {
             if (view().queue(queue.view.id()) == null) {
@@ -131,7 +132,7 @@ final class FakeMessaging implements Messaging, Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
+    public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange change) {
         return CompletableFuture.completedFuture(apply(new TopologyCommand.ApplyChange(1, change)));
     }
 
@@ -143,7 +144,7 @@ final class FakeMessaging implements Messaging, Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+    public CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner) {
         return CompletableFuture.completedFuture(
                 apply(new TopologyCommand.ConnectionClosed(owner)));
     }

@@ -1,17 +1,17 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.head.amqp.FakeQueue.Entry;
 import io.mainstay.head.amqp.FakeQueue.FakeConsumer;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -134,7 +134,7 @@ final class FakeSession implements QueueSession {
             FakeQueue queue = messaging.queue(view);
             FakeConsumer consumer = new FakeConsumer(this, queue, spec, listener);
             if (!messaging.isAvailable(view)) {
-                runLater(() -> listener.onRejected(consumer, Reason.INACCESSIBLE, DOWN));
+                runLater(() -> listener.onRejected(consumer, MessagingError.INACCESSIBLE, DOWN));
                 return consumer;
             }
             if (queue.exclusivelyConsumed() || (spec.exclusive() && queue.consumers() > 0)) {
@@ -142,7 +142,7 @@ final class FakeSession implements QueueSession {
                         () ->
                                 listener.onRejected(
                                         consumer,
-                                        Reason.ACCESS_REFUSED,
+                                        MessagingError.ACCESS_REFUSED,
                                         "queue '%s' in vhost '%s' in exclusive use"
                                                 .formatted(view.name(), view.vhost())));
                 return consumer;
@@ -158,7 +158,7 @@ final class FakeSession implements QueueSession {
     @Override
     public void get(QueueView view, boolean autoAck, Consumer<GetOutcome> done) {
         if (!messaging.isAvailable(view)) {
-            runLater(() -> done.accept(new GetOutcome.Failed(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> done.accept(new GetOutcome.Failed(MessagingError.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -190,14 +190,17 @@ final class FakeSession implements QueueSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         throw new UnsupportedOperationException("no method of AMQP looks without taking");
     }
 
     @Override
     public void purge(QueueView queue, Consumer<CountOutcome> done) {
         if (!messaging.isAvailable(queue)) {
-            runLater(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(
+                    () ->
+                            done.accept(
+                                    new CountOutcome.Rejected(MessagingError.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -210,7 +213,10 @@ final class FakeSession implements QueueSession {
     public void delete(
             QueueView view, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
         if (!messaging.isAvailable(view)) {
-            runLater(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(
+                    () ->
+                            done.accept(
+                                    new CountOutcome.Rejected(MessagingError.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -218,10 +224,13 @@ final class FakeSession implements QueueSession {
             String shown = "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
             CountOutcome outcome;
             if (ifUnused && queue.consumers() > 0) {
-                outcome = new CountOutcome.Rejected(Reason.PRECONDITION_FAILED, shown + " in use");
+                outcome =
+                        new CountOutcome.Rejected(
+                                MessagingError.PRECONDITION_FAILED, shown + " in use");
             } else if (ifEmpty && queue.ready() > 0) {
                 outcome =
-                        new CountOutcome.Rejected(Reason.PRECONDITION_FAILED, shown + " not empty");
+                        new CountOutcome.Rejected(
+                                MessagingError.PRECONDITION_FAILED, shown + " not empty");
             } else {
                 outcome = new CountOutcome.Done(queue.ready());
                 var unused =
@@ -234,9 +243,9 @@ final class FakeSession implements QueueSession {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         if (!messaging.isAvailable(queue)) {
-            runLater(() -> failed.accept(new Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> failed.accept(new Rejected<>(MessagingError.INACCESSIBLE, DOWN)));
             return;
         }
         QueueStats stats = messaging.stats(queue);

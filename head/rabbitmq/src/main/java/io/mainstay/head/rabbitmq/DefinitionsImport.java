@@ -6,7 +6,6 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
@@ -262,13 +261,7 @@ final class DefinitionsImport {
         return services.messaging()
                 .topology()
                 .change(change)
-                .thenApply(
-                        outcome ->
-                                switch (outcome) {
-                                    case TopologyOutcome.Done done -> "";
-                                    case TopologyOutcome.Rejected rejected -> rejected.message();
-                                    case TopologyOutcome.Unknown unknown -> unknown.message();
-                                });
+                .thenApply(outcome -> outcome.message());
     }
 
     private Item changeItem(String description, TopologyChange change) {

@@ -6,7 +6,7 @@ import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 
@@ -63,12 +63,12 @@ final class GuestUserBootstrap {
         }
     }
 
-    private static CompletableFuture<TopologyOutcome> grantGuestPermission(
+    private static CompletableFuture<Result<TopologyUpdate>> grantGuestPermission(
             ManagementServices services) {
         TopologyView view = services.view();
         return view.vhost(DEFAULT_VHOST) == null
                         || view.permission(AccessLimits.GUEST, DEFAULT_VHOST) != null
-                ? CompletableFuture.completedFuture(TopologyOutcome.Done.UNCHANGED)
+                ? CompletableFuture.completedFuture(TopologyUpdate.UNCHANGED)
                 : services.messaging()
                         .topology()
                         .change(

@@ -2,7 +2,7 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
@@ -154,7 +154,7 @@ record RabbitRequest(
     }
 
     /// Applies a topology change. Runs `then` on success, and responds with an error otherwise.
-    void changeTopology(TopologyChange change, Step<TopologyOutcome.Done> then)
+    void changeTopology(TopologyChange change, Step<TopologyUpdate> then)
             throws ManagementApiException {
         caller().checkTopicRoutes(services.messaging().topology().view(), change);
         await(

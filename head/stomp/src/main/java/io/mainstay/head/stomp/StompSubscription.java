@@ -4,7 +4,7 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientConsumer;
@@ -95,7 +95,7 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
     CompletableFuture<?> joinFanout() throws ClientException {
         BrokerClient client = connection.client();
         fanout = connection.head.fanout().subscriber(client.vhostName(), client.eventLoop(), this);
-        CompletableFuture<Done> bound = new CompletableFuture<>();
+        CompletableFuture<TopologyUpdate> bound = new CompletableFuture<>();
         fanout.bind(destination.bindingKey(), outcome -> ClientTopology.complete(bound, outcome));
         return bound;
     }

@@ -1,11 +1,11 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
@@ -77,11 +77,11 @@ abstract class AbstractLeaderQueue {
     abstract void markUsed();
 
     /// Adds a new consumer. Returns the rejection, or `null` on success.
-    abstract TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer);
+    abstract Result.@Nullable Rejected<?> addConsumer(QueueConsumerState consumer);
 
     /// Like [#addConsumer], for a consumer that resumes with its unacked messages and replaces its
     /// previous instance.
-    abstract TopologyOutcome.@Nullable Rejected resumeConsumer(
+    abstract Result.@Nullable Rejected<?> resumeConsumer(
             QueueConsumerState consumer, ResumeState resume);
 
     /// Restores the owner's unacked messages from an earlier leader or session.
@@ -148,7 +148,7 @@ abstract class AbstractLeaderQueue {
     abstract void closeSession(SessionOutbox outbox, CompletionCountdown countdown);
 
     /// Called when the queue is deleted or leadership is lost. Must end with [#detachAllSessions].
-    abstract void shutDown(TopologyOutcome.Rejected rejection);
+    abstract void shutDown(Result.Rejected<?> rejection);
 
     /// Links the session and the queue, so that each is notified when the other closes.
     void attachSession(SessionOutbox session) {

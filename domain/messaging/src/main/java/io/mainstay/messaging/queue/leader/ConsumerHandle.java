@@ -1,12 +1,13 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
 import org.jspecify.annotations.Nullable;
 
@@ -108,11 +109,13 @@ final class ConsumerHandle implements QueueConsumer {
         Runnable reject =
                 () -> {
                     if (!cancelled) {
-                        Rejected rejection = dispatcher.inaccessibleRejection(queue);
+                        Rejected<?> rejection = dispatcher.inaccessibleRejection(queue);
                         execute(
                                 () ->
                                         listener.onRejected(
-                                                this, rejection.reason(), rejection.message()));
+                                                this,
+                                                MessagingError.of(rejection.reason()),
+                                                rejection.message()));
                     }
                 };
         if (readsReplica) {
@@ -147,7 +150,7 @@ final class ConsumerHandle implements QueueConsumer {
             reject(QueueRejections.notFound(queue));
             return;
         }
-        Rejected rejection =
+        Rejected<?> rejection =
                 resumeState == null
                         ? target.addConsumer(state)
                         : target.resumeConsumer(state, resumeState);
@@ -156,8 +159,11 @@ final class ConsumerHandle implements QueueConsumer {
         }
     }
 
-    private void reject(Rejected rejection) {
-        state.outbox.add(() -> listener.onRejected(this, rejection.reason(), rejection.message()));
+    private void reject(Rejected<?> rejection) {
+        state.outbox.add(
+                () ->
+                        listener.onRejected(
+                                this, MessagingError.of(rejection.reason()), rejection.message()));
         dispatcher.markForFlush(state.outbox);
     }
 

@@ -2,12 +2,12 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -297,13 +297,12 @@ final class LeaderQueue extends AbstractLeaderQueue {
     // --- client requests ------------------------------------------------------------------------
 
     @Override
-    TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
+    Result.@Nullable Rejected<?> addConsumer(QueueConsumerState consumer) {
         return subscriptions.add(consumer);
     }
 
     @Override
-    TopologyOutcome.@Nullable Rejected resumeConsumer(
-            QueueConsumerState consumer, ResumeState resume) {
+    Result.@Nullable Rejected<?> resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
         return subscriptions.resume(consumer, resume);
     }
 
@@ -454,7 +453,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    void shutDown(TopologyOutcome.Rejected rejection) {
+    void shutDown(Result.Rejected<?> rejection) {
         subscriptions.cancelAll(rejection);
         gets.failAll(rejection);
         dispatcher.context().throttledQueues().set(view.id(), false);

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -11,7 +12,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 
 import java.util.List;
@@ -47,13 +47,13 @@ public interface LeaderSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed);
+            Consumer<Rejected<?>> failed);
 
     /// See [io.mainstay.messaging.api.QueueSession#purge].
     void purge(QueueView queue, Consumer<CountOutcome> done);
 
     /// See [io.mainstay.messaging.api.QueueSession#inspect].
-    void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed);
+    void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed);
 
     /// Checks whether the queue may be deleted under these conditions, without changing it. `done`
     /// receives the number of ready messages, or the rejection.

@@ -1,8 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -11,8 +13,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
@@ -116,7 +116,9 @@ public final class LocalQueueSession implements LeaderSession {
                 target -> target.get(getOwner, autoAck, maxBodyBytes, done),
                 rejection ->
                         done.accept(
-                                new GetOutcome.Failed(rejection.reason(), rejection.message())));
+                                new GetOutcome.Failed(
+                                        MessagingError.of(rejection.reason()),
+                                        rejection.message())));
     }
 
     @Override
@@ -138,7 +140,7 @@ public final class LocalQueueSession implements LeaderSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         request(
                 queue,
                 target -> new QueuePeek(dispatcher, target, outbox, done).start(max, maxBytes),
@@ -156,11 +158,12 @@ public final class LocalQueueSession implements LeaderSession {
                 rejection ->
                         done.accept(
                                 new CountOutcome.Rejected(
-                                        rejection.reason(), rejection.message())));
+                                        MessagingError.of(rejection.reason()),
+                                        rejection.message())));
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         request(
                 queue,
                 target -> {
@@ -172,8 +175,8 @@ public final class LocalQueueSession implements LeaderSession {
     }
 
     private static void onRejected(
-            Rejected rejection, Runnable onNotFound, Consumer<Rejected> failed) {
-        if (rejection.reason() == Reason.NOT_FOUND) {
+            Rejected<?> rejection, Runnable onNotFound, Consumer<Rejected<?>> failed) {
+        if (rejection.reason() == MessagingError.NOT_FOUND) {
             onNotFound.run();
         } else {
             failed.accept(rejection);
@@ -191,14 +194,15 @@ public final class LocalQueueSession implements LeaderSession {
                             problem.isEmpty()
                                     ? new CountOutcome.Done(target.stats().ready())
                                     : new CountOutcome.Rejected(
-                                            Reason.PRECONDITION_FAILED,
+                                            MessagingError.PRECONDITION_FAILED,
                                             target.displayName() + " " + problem);
                     outbox.add(() -> done.accept(outcome));
                 },
                 rejection ->
                         done.accept(
                                 new CountOutcome.Rejected(
-                                        rejection.reason(), rejection.message())));
+                                        MessagingError.of(rejection.reason()),
+                                        rejection.message())));
     }
 
     @Override
@@ -232,7 +236,7 @@ public final class LocalQueueSession implements LeaderSession {
     /// Runs `work` on the dispatcher. Reports a rejection on the event loop instead if the queue no
     /// longer exists or has no leader.
     private void request(
-            QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
+            QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected<?>> rejection) {
         dispatcher.request(
                 () -> {
                     if (outbox.isClosed()) {

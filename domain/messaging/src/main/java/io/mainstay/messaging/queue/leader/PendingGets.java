@@ -1,7 +1,8 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
-import io.mainstay.messaging.api.TopologyOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -108,12 +109,14 @@ final class PendingGets {
         waiting.removeIf(get -> get.owner.outbox == outbox);
     }
 
-    void failAll(TopologyOutcome.Rejected rejection) {
+    void failAll(Result.Rejected<?> rejection) {
         waiting.forEach(
                 get ->
                         respondAndFlush(
                                 get,
-                                new GetOutcome.Failed(rejection.reason(), rejection.message())));
+                                new GetOutcome.Failed(
+                                        MessagingError.of(rejection.reason()),
+                                        rejection.message())));
         waiting.clear();
     }
 }

@@ -1,11 +1,11 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
@@ -164,7 +164,7 @@ public final class QueueDispatcher {
     }
 
     /// Returns the rejection for requests while this group is unavailable. Any thread.
-    TopologyOutcome.Rejected inaccessibleRejection(QueueView queue) {
+    Result.Rejected<?> inaccessibleRejection(QueueView queue) {
         return QueueRejections.inaccessible(queue, group.name());
     }
 

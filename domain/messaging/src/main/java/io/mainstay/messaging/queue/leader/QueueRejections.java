@@ -1,25 +1,25 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
 /// Builds the rejections for requests to a missing or unavailable queue.
 public final class QueueRejections {
 
     private QueueRejections() {}
 
-    public static Rejected notFound(QueueView queue) {
-        return new Rejected(Reason.NOT_FOUND, "no " + displayName(queue));
+    public static Rejected<?> notFound(QueueView queue) {
+        return new Rejected<>(MessagingError.NOT_FOUND, "no " + displayName(queue));
     }
 
     /// Uses RabbitMQ's wording for a durable queue whose node is down, because operators search for
     /// it.
     ///
     /// @param group the name of the queue's raft group
-    static Rejected inaccessible(QueueView queue, String group) {
-        return new Rejected(
-                Reason.INACCESSIBLE,
+    static Rejected<?> inaccessible(QueueView queue, String group) {
+        return new Rejected<>(
+                MessagingError.INACCESSIBLE,
                 displayName(queue)
                         + " is down or inaccessible: its raft group "
                         + group
@@ -27,9 +27,9 @@ public final class QueueRejections {
     }
 
     /// The same wording, for a queue without a reachable leader.
-    public static Rejected unreachable(QueueView queue) {
-        return new Rejected(
-                Reason.INACCESSIBLE,
+    public static Rejected<?> unreachable(QueueView queue) {
+        return new Rejected<>(
+                MessagingError.INACCESSIBLE,
                 displayName(queue) + " is down or inaccessible: it has no reachable leader");
     }
 

@@ -1,10 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +36,12 @@ final class QueueSubscriptions {
     }
 
     /// See [AbstractLeaderQueue#addConsumer].
-    TopologyOutcome.@Nullable Rejected add(QueueConsumerState consumer) {
+    Result.@Nullable Rejected<?> add(QueueConsumerState consumer) {
         if (consumer.spec.options().browsing()) {
             addBrowser(consumer, ReadyMessages.START);
             return null;
         }
-        TopologyOutcome.Rejected rejected = checkExclusive(consumer.spec);
+        Result.Rejected<?> rejected = checkExclusive(consumer.spec);
         if (rejected == null) {
             consumers.add(consumer);
             onConsumerAdded(consumer);
@@ -50,7 +50,7 @@ final class QueueSubscriptions {
     }
 
     /// See [AbstractLeaderQueue#resumeConsumer].
-    TopologyOutcome.@Nullable Rejected resume(QueueConsumerState consumer, ResumeState resume) {
+    Result.@Nullable Rejected<?> resume(QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
         if (previous != null) {
             unsubscribe(previous);
@@ -78,8 +78,7 @@ final class QueueSubscriptions {
                 queue.requeue(sequence, false);
             }
         }
-        TopologyOutcome.Rejected rejected =
-                resume.cancelled() ? null : checkExclusive(consumer.spec);
+        Result.Rejected<?> rejected = resume.cancelled() ? null : checkExclusive(consumer.spec);
         if (rejected == null && !resume.cancelled()) {
             consumers.add(consumer, resume.resumePoint());
             if (consumer.unackedCount > 0) {
@@ -90,7 +89,7 @@ final class QueueSubscriptions {
         return rejected;
     }
 
-    private TopologyOutcome.@Nullable Rejected checkExclusive(ConsumerSpec consumer) {
+    private Result.@Nullable Rejected<?> checkExclusive(ConsumerSpec consumer) {
         boolean rejected =
                 queue.view.settings().singleActiveConsumer()
                         // RabbitMQ's quorum queues ignore the flag, and only one consumer is active
@@ -99,8 +98,8 @@ final class QueueSubscriptions {
                         : consumers.hasExclusive()
                                 || (consumer.exclusive() && !consumers.isEmpty());
         return rejected
-                ? new TopologyOutcome.Rejected(
-                        Reason.ACCESS_REFUSED, queue.displayName() + " in exclusive use")
+                ? new Result.Rejected<>(
+                        MessagingError.ACCESS_REFUSED, queue.displayName() + " in exclusive use")
                 : null;
     }
 
@@ -177,11 +176,11 @@ final class QueueSubscriptions {
     }
 
     /// Cancels all consumers and notifies their clients.
-    void cancelAll(TopologyOutcome.Rejected rejection) {
+    void cancelAll(Result.Rejected<?> rejection) {
         for (QueueConsumerState consumer : consumersAndBrowsers()) {
             unsubscribe(consumer);
             consumer.notifyCancelled(
-                    rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+                    rejection.message(), rejection.reason() == MessagingError.INACCESSIBLE);
             dispatcher.markForFlush(consumer.outbox);
         }
     }

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
@@ -7,8 +9,6 @@ import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.QueueEntry;
@@ -230,7 +230,7 @@ class StreamQueue extends AbstractLeaderQueue {
 
     /// A stream has no exclusive consumers.
     @Override
-    TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
+    Result.@Nullable Rejected<?> addConsumer(QueueConsumerState consumer) {
         addReader(consumer);
         return null;
     }
@@ -238,8 +238,7 @@ class StreamQueue extends AbstractLeaderQueue {
     /// A cancelled consumer needs no state here: its unacked deliveries do not affect other
     /// consumers.
     @Override
-    TopologyOutcome.@Nullable Rejected resumeConsumer(
-            QueueConsumerState consumer, ResumeState resume) {
+    Result.@Nullable Rejected<?> resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
         if (previous != null) {
             removeConsumer(previous, () -> {});
@@ -306,7 +305,7 @@ class StreamQueue extends AbstractLeaderQueue {
     void get(BasicGetOwner getOwner, boolean autoAck, int maxBodyBytes, Consumer<GetOutcome> done) {
         GetOutcome rejected =
                 new GetOutcome.Failed(
-                        Reason.PRECONDITION_FAILED,
+                        MessagingError.PRECONDITION_FAILED,
                         "basic.get not supported by stream queues " + displayName());
         getOwner.outbox.add(() -> done.accept(rejected));
         dispatcher.markForFlush(getOwner.outbox);
@@ -362,7 +361,7 @@ class StreamQueue extends AbstractLeaderQueue {
     @Override
     CountOutcome purge() {
         return new CountOutcome.Rejected(
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "queue.purge not supported by stream queues " + displayName());
     }
 
@@ -382,10 +381,10 @@ class StreamQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    void shutDown(TopologyOutcome.Rejected rejection) {
+    void shutDown(Result.Rejected<?> rejection) {
         for (StreamReader reader : readers.values()) {
             reader.consumer.notifyCancelled(
-                    rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+                    rejection.message(), rejection.reason() == MessagingError.INACCESSIBLE);
             dispatcher.markForFlush(reader.consumer.outbox);
             reader.close();
         }

@@ -2,12 +2,12 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
@@ -113,9 +113,11 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer from, Reason reason, String message) {
+    public void onRejected(QueueConsumer from, MessagingError reason, String message) {
         if (from != delegate
-                || !failedOver && reason == Reason.INACCESSIBLE && owner.tryFailOver(this)) {
+                || !failedOver
+                        && reason == MessagingError.INACCESSIBLE
+                        && owner.tryFailOver(this)) {
             return;
         }
         owner.release(this);

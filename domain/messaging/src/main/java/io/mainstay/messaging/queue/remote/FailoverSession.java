@@ -1,8 +1,10 @@
 package io.mainstay.messaging.queue.remote;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -11,8 +13,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
@@ -191,8 +191,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             Consumer<GetOutcome> done) {
         boolean retry =
                 switch (outcome) {
-                    case GetOutcome.Failed(Reason reason, String _) ->
-                            reason == Reason.INACCESSIBLE && tryFailOver();
+                    case GetOutcome.Failed(MessagingError reason, String _) ->
+                            reason == MessagingError.INACCESSIBLE && tryFailOver();
                     // The new leader does not know of this delivery.
                     case GetOutcome.Fetched _ -> remote != null && !autoAck;
                     case GetOutcome.Empty _, GetOutcome.TooLarge _ -> false;
@@ -238,7 +238,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         delegate()
                 .peek(
                         queue,
@@ -251,13 +251,13 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
     /// Retries on the remote session if the request was rejected because this node is not the
     /// leader.
-    private Consumer<Rejected> withFailover(
-            Consumer<Rejected> failed, Consumer<RemoteQueueSession> retry) {
+    private Consumer<Rejected<?>> withFailover(
+            Consumer<Rejected<?>> failed, Consumer<RemoteQueueSession> retry) {
         if (remote != null) {
             return failed;
         }
         return rejection -> {
-            if (rejection.reason() == Reason.INACCESSIBLE && tryFailOver()) {
+            if (rejection.reason() == MessagingError.INACCESSIBLE && tryFailOver()) {
                 retry.accept(failOver());
             } else {
                 failed.accept(rejection);
@@ -276,8 +276,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             return done;
         }
         return outcome -> {
-            if (outcome instanceof CountOutcome.Rejected(Reason reason, String _)
-                    && reason == Reason.INACCESSIBLE
+            if (outcome instanceof CountOutcome.Rejected(MessagingError reason, String _)
+                    && reason == MessagingError.INACCESSIBLE
                     && tryFailOver()) {
                 retry.accept(failOver());
             } else {
@@ -287,7 +287,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         delegate()
                 .inspect(
                         queue,

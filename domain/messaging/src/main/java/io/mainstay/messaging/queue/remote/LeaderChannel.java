@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.FieldReader;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.MessagingError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -273,10 +273,11 @@ final class LeaderChannel {
     private void handle(SessionResponse response) {
         switch (response) {
             // The leader is about to report this for the whole session.
-            case SessionResponse.Rejected rejected when rejected.reason() == Reason.INACCESSIBLE ->
+            case SessionResponse.Rejected rejected
+                    when rejected.reason() == MessagingError.INACCESSIBLE ->
                     onDisconnected();
             case SessionResponse.NotSubscribed rejected
-                    when rejected.reason() == Reason.INACCESSIBLE ->
+                    when rejected.reason() == MessagingError.INACCESSIBLE ->
                     onDisconnected();
             case SessionResponse.CallResponse callResponse -> {
                 Call call = removeCall(callResponse.call());

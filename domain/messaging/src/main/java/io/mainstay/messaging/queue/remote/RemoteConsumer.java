@@ -2,13 +2,13 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.QueueRejections;
 
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,7 @@ final class RemoteConsumer implements QueueConsumer {
         }
     }
 
-    void onRejected(Reason reason, String message) {
+    void onRejected(MessagingError reason, String message) {
         String why = message.isEmpty() ? QueueRejections.notFound(queue).message() : message;
         if (subscribed) {
             onCancelled(why);

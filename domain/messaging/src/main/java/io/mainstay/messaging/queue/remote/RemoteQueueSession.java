@@ -1,9 +1,11 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -12,8 +14,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -171,7 +171,9 @@ final class RemoteQueueSession
                                         : toGetOutcome(
                                                 queue, autoAck, (SessionResponse.Got) response)),
                 rejected ->
-                        done.accept(new GetOutcome.Failed(rejected.reason(), rejected.message())));
+                        done.accept(
+                                new GetOutcome.Failed(
+                                        MessagingError.of(rejected.reason()), rejected.message())));
     }
 
     private GetOutcome toGetOutcome(
@@ -203,7 +205,7 @@ final class RemoteQueueSession
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         call(
                 queue,
                 call -> new SessionRequest.Peek(call, queue.id(), max, maxBytes),
@@ -236,11 +238,12 @@ final class RemoteQueueSession
                                         ((SessionResponse.Counted) response).messages())),
                 rejected ->
                         done.accept(
-                                new CountOutcome.Rejected(rejected.reason(), rejected.message())));
+                                new CountOutcome.Rejected(
+                                        MessagingError.of(rejected.reason()), rejected.message())));
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         call(
                 queue,
                 call -> new SessionRequest.Inspect(call, queue.id()),
@@ -252,21 +255,24 @@ final class RemoteQueueSession
             QueueView queue,
             LongFunction<SessionRequest> request,
             Consumer<SessionResponse.CallResponse> done,
-            Consumer<Rejected> rejected) {
+            Consumer<Rejected<?>> rejected) {
         channel.call(
                 request,
                 response -> {
                     if (!(response
                             instanceof
-                            SessionResponse.Rejected(long _, Reason reason, String message))) {
+                            SessionResponse.Rejected(
+                                    long _,
+                                    MessagingError reason,
+                                    String message))) {
                         done.accept(response);
-                    } else if (reason != Reason.NOT_FOUND
+                    } else if (reason != MessagingError.NOT_FOUND
                             || !manager.retryIfQueueExists(
                                     queue.id(), () -> call(queue, request, done, rejected))) {
                         rejected.accept(
                                 message.isEmpty()
                                         ? QueueRejections.notFound(queue)
-                                        : new Rejected(reason, message));
+                                        : new Rejected<>(reason, message));
                     }
                 },
                 () -> rejected.accept(QueueRejections.unreachable(queue)));
@@ -362,10 +368,13 @@ final class RemoteQueueSession
         switch (response) {
             case SessionResponse.Subscribed(long number, long resumePoint) ->
                     dispatch(number, consumer -> consumer.onSubscribed(resumePoint));
-            case SessionResponse.NotSubscribed(long number, Reason reason, String message) -> {
+            case SessionResponse.NotSubscribed(
+                            long number,
+                            MessagingError reason,
+                            String message) -> {
                 RemoteConsumer rejected = consumers.get(number);
                 if (rejected != null
-                        && (reason != Reason.NOT_FOUND
+                        && (reason != MessagingError.NOT_FOUND
                                 || !manager.retryIfQueueExists(
                                         rejected.queue().id(), () -> subscribe(rejected)))) {
                     consumers.remove(number);
@@ -416,8 +425,8 @@ final class RemoteQueueSession
         consumers.forEach(
                 (number, consumer) -> {
                     if (!consumer.isSubscribed() && consumers.remove(number) != null) {
-                        Rejected reason = QueueRejections.unreachable(consumer.queue());
-                        consumer.onRejected(reason.reason(), reason.message());
+                        Rejected<?> reason = QueueRejections.unreachable(consumer.queue());
+                        consumer.onRejected(MessagingError.of(reason.reason()), reason.message());
                     } else if (!manager.hasQueue(consumer.queue().id())
                             && consumers.remove(number) != null) {
                         consumer.onCancelled(QueueRejections.notFound(consumer.queue()).message());

@@ -3,8 +3,8 @@ package io.mainstay.messaging.queue.remote;
 import io.mainstay.common.Check;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,7 @@ final class ServedConsumer implements DeliveryListener, RemoteDeliveryWindow.Lis
     }
 
     @Override
-    public void onRejected(QueueConsumer source, Reason reason, String message) {
+    public void onRejected(QueueConsumer source, MessagingError reason, String message) {
         session.removeConsumer(number);
         session.respond(new SessionResponse.NotSubscribed(number, reason, message));
     }

@@ -2,17 +2,17 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
@@ -301,14 +301,16 @@ final class ServedSession {
     private void withQueue(long call, long id, Consumer<QueueView> work) {
         QueueView queue = backend.queue(id);
         if (queue == null) {
-            respond(new SessionResponse.Rejected(call, Reason.NOT_FOUND, ""));
+            respond(new SessionResponse.Rejected(call, MessagingError.NOT_FOUND, ""));
         } else {
             work.accept(queue);
         }
     }
 
-    private void reject(long call, TopologyOutcome.Rejected rejected) {
-        respond(new SessionResponse.Rejected(call, rejected.reason(), rejected.message()));
+    private void reject(long call, Result.Rejected<?> rejected) {
+        respond(
+                new SessionResponse.Rejected(
+                        call, MessagingError.of(rejected.reason()), rejected.message()));
     }
 
     private Consumer<CountOutcome> countResponder(long call) {
@@ -317,7 +319,7 @@ final class ServedSession {
                         switch (outcome) {
                             case CountOutcome.Done(long messages) ->
                                     new SessionResponse.Counted(call, messages);
-                            case CountOutcome.Rejected(Reason reason, String message) ->
+                            case CountOutcome.Rejected(MessagingError reason, String message) ->
                                     new SessionResponse.Rejected(call, reason, message);
                         });
     }
@@ -329,7 +331,7 @@ final class ServedSession {
             case GetOutcome.TooLarge(int bodyBytes) ->
                     new SessionResponse.TooLarge(call, bodyBytes);
             case GetOutcome.Empty _ -> new SessionResponse.Got(call, null, 0);
-            case GetOutcome.Failed(Reason reason, String message) ->
+            case GetOutcome.Failed(MessagingError reason, String message) ->
                     new SessionResponse.Rejected(call, reason, message);
         };
     }
@@ -337,7 +339,9 @@ final class ServedSession {
     private void consume(SessionRequest.Consume request) {
         QueueView queue = backend.queue(request.queue());
         if (queue == null) {
-            respond(new SessionResponse.NotSubscribed(request.consumer(), Reason.NOT_FOUND, ""));
+            respond(
+                    new SessionResponse.NotSubscribed(
+                            request.consumer(), MessagingError.NOT_FOUND, ""));
             return;
         }
         ServedConsumer served =

@@ -7,8 +7,8 @@ import io.mainstay.common.codec.FieldOrder;
 import io.mainstay.common.codec.Tag;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueStats;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.CommitResult;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,8 @@ sealed interface SessionResponse {
     record Subscribed(long consumer, long resumePoint) implements SessionResponse {}
 
     @Tag(2)
-    record NotSubscribed(long consumer, Reason reason, String message) implements SessionResponse {}
+    record NotSubscribed(long consumer, MessagingError reason, String message)
+            implements SessionResponse {}
 
     @Tag(3)
     record Delivered(long consumer, Delivery delivery) implements SessionResponse {}
@@ -72,7 +73,7 @@ sealed interface SessionResponse {
 
     /// @param message empty if the queue does not exist
     @Tag(7)
-    record Rejected(long call, Reason reason, String message) implements CallResponse {}
+    record Rejected(long call, MessagingError reason, String message) implements CallResponse {}
 
     /// @param delivery `null` if the queue was empty
     @Tag(8)

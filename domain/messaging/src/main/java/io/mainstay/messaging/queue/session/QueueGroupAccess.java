@@ -1,7 +1,8 @@
 package io.mainstay.messaging.queue.session;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -28,5 +29,5 @@ public interface QueueGroupAccess {
     long monotonicMs();
 
     /// Deletes a queue from the topology, and passes the outcome to `done`.
-    void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done);
+    void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done);
 }

@@ -1,16 +1,17 @@
 package io.mainstay.messaging.queue.session;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
 import io.mainstay.messaging.queue.ingress.PublishSink;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
@@ -221,7 +222,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Rejected> failed) {
+            Consumer<Rejected<?>> failed) {
         afterPublishes(queue, leader -> leader.peek(queue, max, maxBytes, done, failed));
     }
 
@@ -231,7 +232,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
         afterPublishes(queue, leader -> leader.inspect(queue, done, failed));
     }
 
@@ -252,18 +253,21 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                             queue,
                             outcome ->
                                     execute(() -> done.accept(toCountOutcome(outcome, messages))));
-            case CountOutcome.Rejected(Reason reason, String message) ->
-                    done.accept(reason == Reason.NOT_FOUND ? new CountOutcome.Done(0) : allowed);
+            case CountOutcome.Rejected(MessagingError reason, String message) ->
+                    done.accept(
+                            reason == MessagingError.NOT_FOUND
+                                    ? new CountOutcome.Done(0)
+                                    : allowed);
         }
     }
 
-    private static CountOutcome toCountOutcome(TopologyOutcome outcome, long messages) {
+    private static CountOutcome toCountOutcome(Result<TopologyUpdate> outcome, long messages) {
         return switch (outcome) {
-            case TopologyOutcome.Done deleted -> new CountOutcome.Done(messages);
-            case TopologyOutcome.Rejected(Reason reason, String message) ->
-                    new CountOutcome.Rejected(reason, message);
-            case TopologyOutcome.Unknown(String message) ->
-                    new CountOutcome.Rejected(Reason.UNAVAILABLE, message);
+            case Result.Applied(TopologyUpdate deleted) -> new CountOutcome.Done(messages);
+            case Rejected(var reason, String message) ->
+                    new CountOutcome.Rejected(MessagingError.of(reason), message);
+            case Result.Unknown(String message) ->
+                    new CountOutcome.Rejected(MessagingError.UNAVAILABLE, message);
         };
     }
 

@@ -1,8 +1,10 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.MessageSelector;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.RoutedMessage;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 
@@ -24,7 +26,7 @@ public record BindingFilter(@Nullable MessageSelector selector, @Nullable String
     }
 
     /// Checks a new binding before it is proposed. Returns `null` if it is valid.
-    public static TopologyOutcome.@Nullable Rejected validate(
+    public static Result.@Nullable Rejected<TopologyUpdate> validate(
             FieldTable arguments, boolean isFinalized) {
         try {
             return parse(arguments) == null || isFinalized
@@ -35,9 +37,9 @@ public record BindingFilter(@Nullable MessageSelector selector, @Nullable String
         }
     }
 
-    private static TopologyOutcome.Rejected reject(String reason) {
-        return new TopologyOutcome.Rejected(
-                TopologyOutcome.Reason.PRECONDITION_FAILED,
+    private static Result.Rejected<TopologyUpdate> reject(String reason) {
+        return new Result.Rejected<>(
+                MessagingError.PRECONDITION_FAILED,
                 "invalid arg 'x-jms-selector' or 'x-no-local' for the binding: " + reason);
     }
 

@@ -1,9 +1,10 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.ExchangeView.Routing;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.Bind;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTypeNames;
 
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,14 @@ public final class BindingRules {
     private BindingRules() {}
 
     /// Returns the rejection, or `null` if the binding is valid.
-    public static @Nullable Rejected validate(Routing routing, Bind request) {
+    public static @Nullable Rejected<TopologyUpdate> validate(Routing routing, Bind request) {
         String error =
                 switch (routing) {
                     case HEADERS -> validateMatch(request.arguments().get("x-match"));
                     case CONSISTENT_HASH -> validateWeight(request.routingKey());
                     case DIRECT, FANOUT, TOPIC -> null;
                 };
-        return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);
+        return error == null ? null : new Rejected<>(MessagingError.PRECONDITION_FAILED, error);
     }
 
     /// Returns the number of buckets of a binding on a consistent-hash exchange: 1 to 10,000.

@@ -1,9 +1,10 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,8 @@ public final class ColocationArgument {
     }
 
     /// Rejects a declaration in which the argument would have no effect.
-    public static @Nullable Rejected validate(DeclareQueue request, boolean isFinalized) {
+    public static @Nullable Rejected<TopologyUpdate> validate(
+            DeclareQueue request, boolean isFinalized) {
         if (request.arguments().get(NAME) == null) {
             return null;
         }
@@ -43,9 +45,9 @@ public final class ColocationArgument {
         return isFinalized ? null : reject(request, "run 'mainstay cluster finalize' first");
     }
 
-    public static Rejected reject(DeclareQueue request, String reason) {
-        return new Rejected(
-                Reason.PRECONDITION_FAILED,
+    public static Rejected<TopologyUpdate> reject(DeclareQueue request, String reason) {
+        return new Rejected<>(
+                MessagingError.PRECONDITION_FAILED,
                 "invalid arg '%s' for %s: %s"
                         .formatted(
                                 NAME,

@@ -1,11 +1,12 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,11 @@ public final class EquivalenceRules {
     private EquivalenceRules() {}
 
     /// Returns the rejection, or `null` if the exchanges are equivalent.
-    public static @Nullable Rejected compare(ExchangeView current, DeclareExchange requested) {
+    public static @Nullable Rejected<TopologyUpdate> compare(
+            ExchangeView current, DeclareExchange requested) {
         String resource = RabbitResourceNames.exchange(current.vhost(), current.name());
-        Rejected rejection = compareField(resource, "type", current.type(), requested.type());
+        Rejected<TopologyUpdate> rejection =
+                compareField(resource, "type", current.type(), requested.type());
         if (rejection == null) {
             rejection = compareField(resource, "durable", current.durable(), requested.durable());
         }
@@ -45,13 +48,14 @@ public final class EquivalenceRules {
 
     /// Returns the rejection, or `null` if the queues are equivalent. Only the arguments that the
     /// queue's type supports are compared.
-    public static @Nullable Rejected compare(QueueView current, DeclareQueue requested) {
+    public static @Nullable Rejected<TopologyUpdate> compare(
+            QueueView current, DeclareQueue requested) {
         String resource = RabbitResourceNames.queue(current.vhost(), current.name());
         if (!current.owner().equals(requested.owner())) {
-            return new Rejected(
-                    Reason.RESOURCE_LOCKED, lockedMessage(current.vhost(), current.name()));
+            return new Rejected<>(
+                    MessagingError.RESOURCE_LOCKED, lockedMessage(current.vhost(), current.name()));
         }
-        Rejected rejection =
+        Rejected<TopologyUpdate> rejection =
                 compareField(
                         resource, "durable", current.durable(), QueueRules.isDurable(requested));
         if (rejection == null) {
@@ -86,14 +90,14 @@ public final class EquivalenceRules {
                 : arguments.get(name);
     }
 
-    private static @Nullable Rejected compareField(
+    private static @Nullable Rejected<TopologyUpdate> compareField(
             String resource, String name, Object current, Object requested) {
         return current.equals(requested)
                 ? null
                 : inequivalent(resource, name, "'" + requested + "'", "'" + current + "'");
     }
 
-    private static @Nullable Rejected compareArgument(
+    private static @Nullable Rejected<TopologyUpdate> compareArgument(
             String resource, String name, @Nullable Object current, @Nullable Object requested) {
         if (current == null || requested == null) {
             return current == requested
@@ -113,10 +117,10 @@ public final class EquivalenceRules {
                         "'" + FieldValueFormatter.format(current) + "'");
     }
 
-    private static Rejected inequivalent(
+    private static Rejected<TopologyUpdate> inequivalent(
             String resource, String name, String requested, String current) {
-        return new Rejected(
-                Reason.PRECONDITION_FAILED,
+        return new Rejected<>(
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg '%s' for %s: received %s but current is %s"
                         .formatted(name, resource, requested, current));
     }

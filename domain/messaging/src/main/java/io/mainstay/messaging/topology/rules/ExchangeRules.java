@@ -1,12 +1,13 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.ExchangeView.Routing;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTypeNames;
 
@@ -74,25 +75,26 @@ public final class ExchangeRules {
         return name.startsWith(RESERVED_PREFIX);
     }
 
-    public static Rejected defaultExchangeRejection() {
-        return new Rejected(
-                Reason.ACCESS_REFUSED, "operation not permitted on the default exchange");
+    public static Rejected<TopologyUpdate> defaultExchangeRejection() {
+        return new Rejected<>(
+                MessagingError.ACCESS_REFUSED, "operation not permitted on the default exchange");
     }
 
     /// Rejects an unknown type, whether or not the exchange exists. Returns `null` if the type is
     /// known.
-    public static @Nullable Rejected validateType(DeclareExchange request) {
+    public static @Nullable Rejected<TopologyUpdate> validateType(DeclareExchange request) {
         return request.type().equals(DELAYED) || routingOfBasicType(request.type()) != null
                 ? null
-                : new Rejected(
-                        Reason.COMMAND_INVALID, "unknown exchange type '" + request.type() + "'");
+                : new Rejected<>(
+                        MessagingError.COMMAND_INVALID,
+                        "unknown exchange type '" + request.type() + "'");
     }
 
     /// Validates the declaration of a new exchange. Returns `null` if it is valid.
-    public static @Nullable Rejected validate(DeclareExchange request) {
+    public static @Nullable Rejected<TopologyUpdate> validate(DeclareExchange request) {
         if (isReserved(request.name()) && !isScheduler(request)) {
-            return new Rejected(
-                    Reason.ACCESS_REFUSED,
+            return new Rejected<>(
+                    MessagingError.ACCESS_REFUSED,
                     "exchange name '" + request.name() + "' contains reserved prefix 'amq.*'");
         }
         FieldTable arguments = request.arguments();
@@ -113,7 +115,7 @@ public final class ExchangeRules {
         return routing == Routing.CONSISTENT_HASH ? validateHashArguments(arguments) : null;
     }
 
-    private static @Nullable Rejected validateHashArguments(FieldTable arguments) {
+    private static @Nullable Rejected<TopologyUpdate> validateHashArguments(FieldTable arguments) {
         Object header = arguments.get("hash-header");
         Object property = arguments.get("hash-property");
         if (header != null && property != null) {
@@ -129,7 +131,7 @@ public final class ExchangeRules {
                         "hash-header must be a string, not " + FieldTypeNames.name(header));
     }
 
-    private static Rejected preconditionFailed(String message) {
-        return new Rejected(Reason.PRECONDITION_FAILED, message);
+    private static Rejected<TopologyUpdate> preconditionFailed(String message) {
+        return new Rejected<>(MessagingError.PRECONDITION_FAILED, message);
     }
 }

@@ -1,8 +1,9 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -120,9 +121,9 @@ public final class PolicyRules {
     private record Setting(QueueArgument.Validator validator, String description) {}
 
     /// Returns the rejection, or `null` if the policy is valid.
-    public static @Nullable Rejected validate(PutPolicy policy) {
+    public static @Nullable Rejected<TopologyUpdate> validate(PutPolicy policy) {
         String error = findError(policy);
-        return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);
+        return error == null ? null : new Rejected<>(MessagingError.PRECONDITION_FAILED, error);
     }
 
     private static @Nullable String findError(PutPolicy policy) {

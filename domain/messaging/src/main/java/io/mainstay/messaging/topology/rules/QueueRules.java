@@ -1,10 +1,11 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.QueueView.Type;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTypeNames;
@@ -46,7 +47,7 @@ public final class QueueRules {
     }
 
     /// Returns the rejection, or `null` if the declaration is valid.
-    public static @Nullable Rejected validate(DeclareQueue request) {
+    public static @Nullable Rejected<TopologyUpdate> validate(DeclareQueue request) {
         String resource = RabbitResourceNames.queue(request.vhost(), request.name());
         FieldTable arguments = request.arguments();
         Object deadLetterExchange = arguments.get(DEAD_LETTER_EXCHANGE);
@@ -82,7 +83,7 @@ public final class QueueRules {
         return type == Type.CLASSIC ? null : validateReplicated(request, resource, type);
     }
 
-    private static @Nullable Rejected validateReplicated(
+    private static @Nullable Rejected<TopologyUpdate> validateReplicated(
             DeclareQueue request, String resource, Type type) {
         if (request.autoDelete()) {
             return preconditionFailed("invalid property 'auto-delete' for " + resource);
@@ -105,7 +106,7 @@ public final class QueueRules {
     }
 
     /// Rejects a topic-backed stream in a virtual host that has no namespace.
-    public static @Nullable Rejected validateTopicNamespace(
+    public static @Nullable Rejected<TopologyUpdate> validateTopicNamespace(
             DeclareQueue request, Predicate<String> hasNamespace) {
         if (request.arguments().get(TopicArgument.NAME) == null
                 || TopicArgument.hasTopics(request.vhost(), hasNamespace)) {
@@ -124,12 +125,13 @@ public final class QueueRules {
                 : "{unacceptable_type," + FieldTypeNames.name(type) + "}";
     }
 
-    private static Rejected invalidArgument(String argument, String resource, String error) {
+    private static Rejected<TopologyUpdate> invalidArgument(
+            String argument, String resource, String error) {
         return preconditionFailed(
                 "invalid arg '%s' for %s: %s".formatted(argument, resource, error));
     }
 
-    private static Rejected preconditionFailed(String message) {
-        return new Rejected(Reason.PRECONDITION_FAILED, message);
+    private static Rejected<TopologyUpdate> preconditionFailed(String message) {
+        return new Rejected<>(MessagingError.PRECONDITION_FAILED, message);
     }
 }

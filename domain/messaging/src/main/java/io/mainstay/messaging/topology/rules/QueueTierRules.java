@@ -1,9 +1,11 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.tier.TierPolicy;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
@@ -52,7 +54,7 @@ public final class QueueTierRules {
     /// Returns the rejection of a policy whose keys could have no effect, or null.
     ///
     /// @param unavailable the reason why tiering cannot be enabled, if there is one
-    public static TopologyOutcome.@Nullable Rejected validate(
+    public static Result.@Nullable Rejected<TopologyUpdate> validate(
             FieldTable keys, Optional<String> unavailable) {
         Optional<String> error =
                 Boolean.TRUE.equals(keys.get(ENABLE))
@@ -63,8 +65,8 @@ public final class QueueTierRules {
                                 .map(key -> key + " requires " + ENABLE);
         return error.map(
                         message ->
-                                new TopologyOutcome.Rejected(
-                                        TopologyOutcome.Reason.PRECONDITION_FAILED, message))
+                                new Result.Rejected<TopologyUpdate>(
+                                        MessagingError.PRECONDITION_FAILED, message))
                 .orElse(null);
     }
 }

@@ -1,10 +1,11 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.VhostView;
 
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public final class ReplicasArgumentAlias {
     private ReplicasArgumentAlias() {}
 
     /// Returns the rejection if the declaration has both names with different values.
-    public static @Nullable Rejected validate(DeclareQueue request, @Nullable VhostView vhost) {
+    public static @Nullable Rejected<TopologyUpdate> validate(
+            DeclareQueue request, @Nullable VhostView vhost) {
         Object alias = request.arguments().get(ALIAS);
         Object stored = request.arguments().get(STORED);
         if (alias == null
@@ -31,8 +33,8 @@ public final class ReplicasArgumentAlias {
                 || isStoredVerbatim(request, vhost)) {
             return null;
         }
-        return new Rejected(
-                Reason.PRECONDITION_FAILED,
+        return new Rejected<>(
+                MessagingError.PRECONDITION_FAILED,
                 "invalid arg '%s' for %s: differs from '%s', which is another name for it"
                         .formatted(
                                 ALIAS,
@@ -56,10 +58,11 @@ public final class ReplicasArgumentAlias {
     }
 
     /// Words a rejection with `x-replicas`, unless the client itself sent `x-copies`.
-    public static TopologyOutcome reword(DeclareQueue request, TopologyOutcome outcome) {
-        if (outcome instanceof Rejected(Reason reason, String message)
+    public static Result<TopologyUpdate> reword(
+            DeclareQueue request, Result<TopologyUpdate> outcome) {
+        if (outcome instanceof Rejected(var reason, String message)
                 && request.arguments().get(STORED) == null) {
-            return new Rejected(
+            return new Rejected<>(
                     reason,
                     message.replaceFirst(
                             "^(invalid|inequivalent) arg '" + STORED + "'",

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
@@ -19,8 +21,7 @@ import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
 import io.mainstay.messaging.api.TopologyChange.Unbind;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
@@ -36,10 +37,10 @@ public final class TopologyChangeRules {
     private TopologyChangeRules() {}
 
     /// Returns the rejection, or `null` if the change is valid.
-    public static @Nullable Rejected validate(TopologyChange change) {
+    public static @Nullable Rejected<TopologyUpdate> validate(TopologyChange change) {
         String error = findError(change);
         if (error != null) {
-            return new Rejected(Reason.PRECONDITION_FAILED, error);
+            return new Rejected<>(MessagingError.PRECONDITION_FAILED, error);
         }
         return switch (change) {
             case DeclareQueue queue -> QueueRules.validate(queue);

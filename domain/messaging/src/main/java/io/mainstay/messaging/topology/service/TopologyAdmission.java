@@ -1,13 +1,15 @@
 package io.mainstay.messaging.topology.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.StoreMemory;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.state.TopologySizes;
@@ -18,10 +20,10 @@ import java.util.function.Supplier;
 /// Reserves memory for a new queue, exchange, binding, policy or permission until its declaration has an outcome. Thread-safe.
 record TopologyAdmission(StoreMemory memory) {
 
-    CompletableFuture<TopologyOutcome> admit(
+    CompletableFuture<Result<TopologyUpdate>> admit(
             TopologyChange change,
             TopologyView view,
-            Supplier<CompletableFuture<TopologyOutcome>> propose) {
+            Supplier<CompletableFuture<Result<TopologyUpdate>>> propose) {
         long growth = growthOf(change);
         String excess = memory.reserve(growth);
         if (excess == null) {
@@ -30,8 +32,8 @@ record TopologyAdmission(StoreMemory memory) {
         return exists(change, view)
                 ? propose.get()
                 : CompletableFuture.completedFuture(
-                        new TopologyOutcome.Rejected(
-                                TopologyOutcome.Reason.PRECONDITION_FAILED,
+                        new Result.Rejected<>(
+                                MessagingError.PRECONDITION_FAILED,
                                 "declaration rejected: " + excess));
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.topology.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.FormatLevel;
@@ -9,15 +10,12 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
-import io.mainstay.messaging.api.TopologyOutcome.Unknown;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -59,7 +57,7 @@ public final class TopologyService implements Topology {
 
     private final TopologyMachine machine;
     private final RaftGroup meta;
-    private final CommandWriter<TopologyOutcome> commands;
+    private final CommandWriter<Result<TopologyUpdate>> commands;
     private final TopologyAdmission admission;
     private final int node;
     private volatile SingleReplicaPlacement placement;
@@ -107,14 +105,14 @@ public final class TopologyService implements Topology {
 
     /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
     /// accepting clients.
-    public CompletableFuture<TopologyOutcome> boot() {
+    public CompletableFuture<Result<TopologyUpdate>> boot() {
         return boot(true);
     }
 
     /// Like [#boot()], for a node in a cluster.
     ///
     /// @param alone whether no other node is reachable
-    public CompletableFuture<TopologyOutcome> boot(boolean alone) {
+    public CompletableFuture<Result<TopologyUpdate>> boot(boolean alone) {
         return propose(new Boot(node, alone), true);
     }
 
@@ -134,14 +132,14 @@ public final class TopologyService implements Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> change(TopologyChange request) {
+    public CompletableFuture<Result<TopologyUpdate>> change(TopologyChange request) {
         return request instanceof DeclareQueue queue
                 ? declareQueue(queue)
                 : validateAndPropose(request, () -> proposeValid(request));
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> changeIf(
+    public CompletableFuture<Result<TopologyUpdate>> changeIf(
             WriteCondition condition, TopologyChange change) {
         if (condition instanceof WriteCondition.Always) {
             return change(change);
@@ -155,9 +153,9 @@ public final class TopologyService implements Topology {
         return Topology.super.changeIf(condition, change);
     }
 
-    private CompletableFuture<TopologyOutcome> declareQueue(DeclareQueue request) {
+    private CompletableFuture<Result<TopologyUpdate>> declareQueue(DeclareQueue request) {
         VhostView vhost = view().vhost(request.vhost());
-        Rejected conflict = ReplicasArgumentAlias.validate(request, vhost);
+        Rejected<TopologyUpdate> conflict = ReplicasArgumentAlias.validate(request, vhost);
         if (conflict != null) {
             return CompletableFuture.completedFuture(conflict);
         }
@@ -167,9 +165,9 @@ public final class TopologyService implements Topology {
                 .thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
     }
 
-    private CompletableFuture<TopologyOutcome> validateAndPropose(
-            TopologyChange change, Supplier<CompletableFuture<TopologyOutcome>> propose) {
-        Rejected rejection = TopologyChangeRules.validate(change);
+    private CompletableFuture<Result<TopologyUpdate>> validateAndPropose(
+            TopologyChange change, Supplier<CompletableFuture<Result<TopologyUpdate>>> propose) {
+        Rejected<TopologyUpdate> rejection = TopologyChangeRules.validate(change);
         if (rejection == null && change instanceof TopologyChange.PutPolicy policy) {
             rejection = QueueTierRules.validate(policy.definition(), tierUnavailable.get());
         }
@@ -185,14 +183,15 @@ public final class TopologyService implements Topology {
         return admission.admit(change, view(), propose);
     }
 
-    private CompletableFuture<TopologyOutcome> proposeValid(TopologyChange change) {
+    private CompletableFuture<Result<TopologyUpdate>> proposeValid(TopologyChange change) {
         if (change instanceof DeclareQueue queue && !queue.owner().isEmpty()) {
             owners.add(queue.owner());
         }
         if (change instanceof DeclareQueue queue) {
             QueuePlacer current = placer;
             boolean isFinalized = current != null && current.isEnabled().getAsBoolean();
-            if (ColocationArgument.validate(queue, isFinalized) instanceof Rejected unsupported) {
+            if (ColocationArgument.validate(queue, isFinalized)
+                    instanceof Rejected<TopologyUpdate> unsupported) {
                 return CompletableFuture.completedFuture(unsupported);
             }
             if (current != null && isFinalized && QueueRules.isDurable(queue)) {
@@ -206,7 +205,8 @@ public final class TopologyService implements Topology {
         return propose(new ApplyChange(node, change), freesSpace(change));
     }
 
-    private CompletableFuture<TopologyOutcome> place(QueuePlacer current, DeclareQueue queue) {
+    private CompletableFuture<Result<TopologyUpdate>> place(
+            QueuePlacer current, DeclareQueue queue) {
         VhostView vhost = view().vhost(queue.vhost());
         if (vhost == null) {
             return CompletableFuture.completedFuture(
@@ -218,8 +218,8 @@ public final class TopologyService implements Topology {
                         failure -> {
                             Throwable cause =
                                     Objects.requireNonNullElse(failure.getCause(), failure);
-                            return new Rejected(
-                                    Reason.UNAVAILABLE, String.valueOf(cause.getMessage()));
+                            return new Rejected<>(
+                                    MessagingError.UNAVAILABLE, String.valueOf(cause.getMessage()));
                         });
     }
 
@@ -239,32 +239,35 @@ public final class TopologyService implements Topology {
 
     /// RabbitMQ validates the arguments only of a new queue. For an existing queue it checks
     /// equivalence instead.
-    private TopologyOutcome compareWithExisting(TopologyChange change, Rejected rejection) {
+    private Result<TopologyUpdate> compareWithExisting(
+            TopologyChange change, Rejected<TopologyUpdate> rejection) {
         if (change instanceof DeclareQueue request) {
             VhostView vhost = view().vhost(request.vhost());
             QueueView current = vhost == null ? null : vhost.queue(request.name());
             if (current != null) {
-                Rejected mismatch = EquivalenceRules.compare(current, request);
-                return mismatch == null ? new Done(current, false) : mismatch;
+                Rejected<TopologyUpdate> mismatch = EquivalenceRules.compare(current, request);
+                return mismatch == null
+                        ? new Result.Applied<>(new TopologyUpdate(current, false))
+                        : mismatch;
             }
         }
         return rejection;
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+    public CompletableFuture<Result<TopologyUpdate>> onConnectionClosed(String owner) {
         List.copyOf(pendingCleanup).stream().limit(MAX_RETRIES).forEach(this::deleteQueuesOf);
         return owners.remove(owner)
                 ? deleteQueuesOf(owner)
-                : CompletableFuture.completedFuture(Done.UNCHANGED);
+                : CompletableFuture.completedFuture(TopologyUpdate.UNCHANGED);
     }
 
-    private CompletableFuture<TopologyOutcome> deleteQueuesOf(String owner) {
+    private CompletableFuture<Result<TopologyUpdate>> deleteQueuesOf(String owner) {
         pendingCleanup.remove(owner);
         return propose(new ConnectionClosed(owner), true)
                 .thenApply(
                         outcome -> {
-                            if (!(outcome instanceof Done)) {
+                            if (!outcome.isApplied()) {
                                 pendingCleanup.add(owner);
                             }
                             return outcome;
@@ -294,20 +297,21 @@ public final class TopologyService implements Topology {
         };
     }
 
-    private CompletableFuture<TopologyOutcome> propose(TopologyCommand command, boolean freeing) {
-        CompletableFuture<TopologyOutcome> result = new CompletableFuture<>();
+    private CompletableFuture<Result<TopologyUpdate>> propose(
+            TopologyCommand command, boolean freeing) {
+        CompletableFuture<Result<TopologyUpdate>> result = new CompletableFuture<>();
         commands.write(
                 EncodedCommand.of(TopologyCommand.CODEC, command, freeing),
                 reply -> whenVisible(() -> result.complete(outcomeOf(reply))));
         return result;
     }
 
-    private static TopologyOutcome outcomeOf(Result<TopologyOutcome> result) {
+    private static Result<TopologyUpdate> outcomeOf(Result<Result<TopologyUpdate>> result) {
         return switch (result) {
-            case Result.Applied<TopologyOutcome>(var outcome) -> outcome;
-            case Result.Rejected<TopologyOutcome>(var reason, String message) ->
-                    new Rejected(Reason.UNAVAILABLE, reason + ": " + message);
-            case Result.Unknown<TopologyOutcome>(String message) -> new Unknown(message);
+            case Result.Applied(var outcome) -> outcome;
+            case Rejected(var reason, String message) ->
+                    new Rejected<>(MessagingError.UNAVAILABLE, reason + ": " + message);
+            case Result.Unknown(String message) -> new Result.Unknown<>(message);
         };
     }
 }

@@ -1,12 +1,12 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.Unbind;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.topology.rules.BindingPropertiesKey;
 import io.mainstay.messaging.topology.rules.BindingRules;
 import io.mainstay.messaging.topology.rules.ExchangeRules;
@@ -22,7 +22,7 @@ final class BindingChangeHandler {
         this.state = state;
     }
 
-    TopologyOutcome bind(Bind request) {
+    Result<TopologyUpdate> bind(Bind request) {
         if (involvesDefaultExchange(
                 request.source(), request.destination(), request.toExchange())) {
             return ExchangeRules.defaultExchangeRejection();
@@ -44,7 +44,7 @@ final class BindingChangeHandler {
             return TopologyRejections.notFound(
                     RabbitResourceNames.queue(request.vhost(), request.destination()));
         }
-        Rejected rejection = BindingRules.validate(source.routing(), request);
+        Rejected<TopologyUpdate> rejection = BindingRules.validate(source.routing(), request);
         if (rejection != null) {
             return rejection;
         }
@@ -58,17 +58,17 @@ final class BindingChangeHandler {
                         request.arguments(),
                         BindingPropertiesKey.of(request.routingKey(), request.arguments()));
         if (vhost.hasBinding(binding)) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         if (state.bindingCount() >= TopologyLimits.MAX_BINDINGS) {
             return TopologyRejections.limitReached(
                     "a binding", "bindings", TopologyLimits.MAX_BINDINGS);
         }
         vhost.add(binding);
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome unbind(Unbind request) {
+    Result<TopologyUpdate> unbind(Unbind request) {
         if (involvesDefaultExchange(
                 request.source(), request.destination(), request.toExchange())) {
             return ExchangeRules.defaultExchangeRejection();
@@ -84,10 +84,10 @@ final class BindingChangeHandler {
                         request.arguments(),
                         BindingPropertiesKey.of(request.routingKey(), request.arguments()));
         if (vhost == null || !vhost.hasBinding(binding)) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         vhost.remove(binding);
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
     private static boolean involvesDefaultExchange(

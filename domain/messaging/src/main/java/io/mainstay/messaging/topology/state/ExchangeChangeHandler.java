@@ -1,14 +1,14 @@
 package io.mainstay.messaging.topology.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeleteExchange;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.ExchangeRules;
 import io.mainstay.messaging.topology.rules.RabbitResourceNames;
@@ -27,12 +27,12 @@ final class ExchangeChangeHandler {
         this.slots = slots;
     }
 
-    TopologyOutcome declare(long offset, DeclareExchange request) {
+    Result<TopologyUpdate> declare(long offset, DeclareExchange request) {
         VhostState vhost = state.vhost(request.vhost());
         if (vhost == null) {
             return TopologyRejections.vhostNotFound(request.vhost());
         }
-        Rejected rejection = ExchangeRules.validateType(request);
+        Rejected<TopologyUpdate> rejection = ExchangeRules.validateType(request);
         if (rejection == null && request.name().isEmpty()) {
             rejection = ExchangeRules.defaultExchangeRejection();
         }
@@ -47,7 +47,7 @@ final class ExchangeChangeHandler {
             return rejection;
         }
         if (current != null) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         if (state.exchangeCount() >= TopologyLimits.MAX_EXCHANGES) {
             String resource = RabbitResourceNames.exchange(request.vhost(), request.name());
@@ -55,7 +55,7 @@ final class ExchangeChangeHandler {
                     resource, "exchanges", TopologyLimits.MAX_EXCHANGES);
         }
         vhost.add(newView(offset, request));
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
     private ExchangeView newView(long offset, DeclareExchange request) {
@@ -83,24 +83,25 @@ final class ExchangeChangeHandler {
                 "");
     }
 
-    TopologyOutcome delete(DeleteExchange request) {
+    Result<TopologyUpdate> delete(DeleteExchange request) {
         if (request.name().isEmpty()) {
             return ExchangeRules.defaultExchangeRejection();
         }
         String resource = RabbitResourceNames.exchange(request.vhost(), request.name());
         if (ExchangeRules.isReserved(request.name())) {
-            return new Rejected(
-                    Reason.ACCESS_REFUSED, "deletion of system " + resource + " not allowed");
+            return new Rejected<>(
+                    MessagingError.ACCESS_REFUSED,
+                    "deletion of system " + resource + " not allowed");
         }
         VhostState vhost = state.vhost(request.vhost());
         ExchangeView current = vhost == null ? null : vhost.exchange(request.name());
         if (vhost == null || current == null) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         if (request.ifUnused() && vhost.hasBindingsFrom(request.name())) {
-            return new Rejected(Reason.PRECONDITION_FAILED, resource + " in use");
+            return new Rejected<>(MessagingError.PRECONDITION_FAILED, resource + " in use");
         }
         vhost.remove(current);
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 }

@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyChange.DeleteUserLimit;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhostLimit;
 import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
@@ -21,24 +21,26 @@ final class LimitChangeHandler {
         this.state = state;
     }
 
-    TopologyOutcome put(PutVhostLimit request) {
+    Result<TopologyUpdate> put(PutVhostLimit request) {
         VhostState vhost = state.vhost(request.vhost());
         if (vhost == null) {
             return TopologyRejections.vhostNotFound(request.vhost());
         }
         Long before = vhost.limits().put(request.limit(), request.most());
-        return before != null && before == request.most() ? Done.UNCHANGED : Done.CHANGED;
+        return before != null && before == request.most()
+                ? TopologyUpdate.UNCHANGED
+                : TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome delete(DeleteVhostLimit request) {
+    Result<TopologyUpdate> delete(DeleteVhostLimit request) {
         VhostState vhost = state.vhost(request.vhost());
         return vhost == null || vhost.limits().remove(request.limit()) == null
-                ? Done.UNCHANGED
-                : Done.CHANGED;
+                ? TopologyUpdate.UNCHANGED
+                : TopologyUpdate.CHANGED;
     }
 
     /// Does not check that the user exists, because users belong to another domain.
-    TopologyOutcome put(PutUserLimit request) {
+    Result<TopologyUpdate> put(PutUserLimit request) {
         EnumMap<UserLimit, Long> limits = state.userLimits.get(request.user());
         if (limits == null) {
             if (state.userLimits.size() >= TopologyLimits.MAX_LIMITED_USERS) {
@@ -52,10 +54,10 @@ final class LimitChangeHandler {
         return recordChange(before == null || before != request.most());
     }
 
-    TopologyOutcome delete(DeleteUserLimit request) {
+    Result<TopologyUpdate> delete(DeleteUserLimit request) {
         EnumMap<UserLimit, Long> limits = state.userLimits.get(request.user());
         if (limits == null || limits.remove(request.limit()) == null) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         if (limits.isEmpty()) {
             state.userLimits.remove(request.user());
@@ -63,8 +65,8 @@ final class LimitChangeHandler {
         return recordChange(true);
     }
 
-    private TopologyOutcome recordChange(boolean changed) {
+    private Result<TopologyUpdate> recordChange(boolean changed) {
         state.userLimitsChanged |= changed;
-        return changed ? Done.CHANGED : Done.UNCHANGED;
+        return changed ? TopologyUpdate.CHANGED : TopologyUpdate.UNCHANGED;
     }
 }

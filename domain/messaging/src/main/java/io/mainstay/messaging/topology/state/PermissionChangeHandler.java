@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopologyChange.DeletePermission;
 import io.mainstay.messaging.api.TopologyChange.DeleteTopicPermission;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutTopicPermission;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
@@ -24,7 +24,7 @@ final class PermissionChangeHandler {
         this.state = state;
     }
 
-    TopologyOutcome put(PutPermission request) {
+    Result<TopologyUpdate> put(PutPermission request) {
         PermissionView permission =
                 new PermissionView(
                         request.user(),
@@ -39,7 +39,7 @@ final class PermissionChangeHandler {
                 permission);
     }
 
-    TopologyOutcome put(PutTopicPermission request) {
+    Result<TopologyUpdate> put(PutTopicPermission request) {
         TopicPermissionView permission =
                 new TopicPermissionView(
                         request.user(),
@@ -54,7 +54,8 @@ final class PermissionChangeHandler {
                 permission);
     }
 
-    private <K, V> TopologyOutcome put(String vhost, TreeMap<K, V> all, K key, V permission) {
+    private <K, V> Result<TopologyUpdate> put(
+            String vhost, TreeMap<K, V> all, K key, V permission) {
         if (state.vhost(vhost) == null) {
             return TopologyRejections.vhostNotFound(vhost);
         }
@@ -65,13 +66,13 @@ final class PermissionChangeHandler {
         return recordChange(!permission.equals(all.put(key, permission)));
     }
 
-    TopologyOutcome delete(DeletePermission request) {
+    Result<TopologyUpdate> delete(DeletePermission request) {
         return recordChange(
                 state.permissions.remove(new PermissionKey(request.user(), request.vhost()))
                         != null);
     }
 
-    TopologyOutcome delete(DeleteTopicPermission request) {
+    Result<TopologyUpdate> delete(DeleteTopicPermission request) {
         return recordChange(
                 state.topicPermissions
                         .keySet()
@@ -84,8 +85,8 @@ final class PermissionChangeHandler {
                                                                 .equals(request.exchange()))));
     }
 
-    private TopologyOutcome recordChange(boolean changed) {
+    private Result<TopologyUpdate> recordChange(boolean changed) {
         state.permissionsChanged |= changed;
-        return changed ? Done.CHANGED : Done.UNCHANGED;
+        return changed ? TopologyUpdate.CHANGED : TopologyUpdate.UNCHANGED;
     }
 }

@@ -1,17 +1,18 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.rules.ColocationArgument;
@@ -48,7 +49,7 @@ final class QueueChangeHandler {
     }
 
     /// @param node hosts the queue if it is exclusive or non-durable
-    TopologyOutcome declare(long offset, int node, DeclareQueue request) {
+    Result<TopologyUpdate> declare(long offset, int node, DeclareQueue request) {
         int group =
                 QueueRules.isDurable(request)
                         ? slots.get().groupOf(request.vhost(), request.name())
@@ -57,11 +58,11 @@ final class QueueChangeHandler {
     }
 
     /// @param node hosts the only replica
-    TopologyOutcome declareSingleReplica(long offset, int node, DeclareQueue request) {
+    Result<TopologyUpdate> declareSingleReplica(long offset, int node, DeclareQueue request) {
         return declareInGroup(GroupKind.SINGLE.id(node), offset, request);
     }
 
-    TopologyOutcome declarePlaced(long offset, DeclarePlacedQueue command) {
+    Result<TopologyUpdate> declarePlaced(long offset, DeclarePlacedQueue command) {
         DeclareQueue request = command.queue();
         VhostState vhost = state.vhost(request.vhost());
         QueueView current = vhost == null ? null : vhost.queue(request.name());
@@ -92,8 +93,8 @@ final class QueueChangeHandler {
         List<Integer> chosen =
                 groups.choose(factor, 1, load, SlotMap.slotOf(request.vhost(), request.name()));
         return chosen.isEmpty()
-                ? new Rejected(
-                        TopologyOutcome.Reason.UNAVAILABLE,
+                ? new Rejected<>(
+                        MessagingError.UNAVAILABLE,
                         "no raft group has the replication factor %d yet; retry".formatted(factor))
                 : declareInGroup(chosen.getFirst(), offset, request);
     }
@@ -123,7 +124,7 @@ final class QueueChangeHandler {
                 .toList();
     }
 
-    private TopologyOutcome declareColocated(
+    private Result<TopologyUpdate> declareColocated(
             List<QueueView> partners, int factor, long offset, DeclareQueue request) {
         QueueView first = partners.getFirst();
         for (QueueView partner : partners) {
@@ -147,15 +148,17 @@ final class QueueChangeHandler {
         return declareInGroup(first.group(), offset, request);
     }
 
-    private TopologyOutcome declareInGroup(int group, long offset, DeclareQueue request) {
+    private Result<TopologyUpdate> declareInGroup(int group, long offset, DeclareQueue request) {
         VhostState vhost = state.vhost(request.vhost());
         if (vhost == null) {
             return TopologyRejections.vhostNotFound(request.vhost());
         }
         QueueView current = vhost.queue(request.name());
         if (current != null) {
-            Rejected rejection = EquivalenceRules.compare(current, request);
-            return rejection == null ? new Done(current, false) : rejection;
+            Rejected<TopologyUpdate> rejection = EquivalenceRules.compare(current, request);
+            return rejection == null
+                    ? new Result.Applied<>(new TopologyUpdate(current, false))
+                    : rejection;
         }
         if (state.queues.size() >= TopologyLimits.MAX_QUEUES) {
             String resource = RabbitResourceNames.queue(request.vhost(), request.name());
@@ -180,10 +183,10 @@ final class QueueChangeHandler {
                         QueueSettings.DEFAULT,
                         "",
                         "");
-        return new Done(vhost.add(created), true);
+        return new Result.Applied<>(new TopologyUpdate(vhost.add(created), true));
     }
 
-    TopologyOutcome renameGroup(int from, int to) {
+    Result<TopologyUpdate> renameGroup(int from, int to) {
         for (VhostState vhost : state.vhosts.values()) {
             for (QueueView queue : vhost.queues().values()) {
                 if (queue.group() == from) {
@@ -193,20 +196,20 @@ final class QueueChangeHandler {
                 }
             }
         }
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome delete(DeleteQueue request) {
+    Result<TopologyUpdate> delete(DeleteQueue request) {
         VhostState vhost = state.vhost(request.vhost());
         QueueView current = vhost == null ? null : vhost.queue(request.name());
         if (vhost == null || current == null || current.id() != request.id()) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         vhost.remove(current);
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome deleteExclusiveQueues(String owner) {
+    Result<TopologyUpdate> deleteExclusiveQueues(String owner) {
         var owned = state.queues.ownedBy(owner);
         for (QueueView queue : owned) {
             VhostState vhost = state.vhosts.get(queue.vhost());
@@ -215,6 +218,6 @@ final class QueueChangeHandler {
                 state.changedVhosts.add(queue.vhost());
             }
         }
-        return owned.isEmpty() ? Done.UNCHANGED : Done.CHANGED;
+        return owned.isEmpty() ? TopologyUpdate.UNCHANGED : TopologyUpdate.CHANGED;
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.state;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.PersistentMap;
+import io.mainstay.common.Result;
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.memory.NamespaceBytes;
@@ -30,8 +31,7 @@ import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
 import io.mainstay.messaging.api.TopologyChange.Unbind;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
@@ -68,7 +68,8 @@ import java.util.function.Supplier;
 /// Owned by the apply thread of `meta`; [#view] may be called from any thread. A view shares all
 /// unchanged structure with the previous one. Publishing a view therefore costs a few references
 /// per changed virtual host, regardless of its size.
-public final class TopologyMachine implements StateMachine<TopologyCommand, TopologyOutcome> {
+public final class TopologyMachine
+        implements StateMachine<TopologyCommand, Result<TopologyUpdate>> {
 
     private final TopologyState state = new TopologyState();
     private final ExchangeChangeHandler exchanges;
@@ -174,15 +175,16 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     }
 
     @Override
-    public Applied<TopologyOutcome> apply(long offset, long timeMs, TopologyCommand command) {
-        TopologyOutcome outcome =
+    public Applied<Result<TopologyUpdate>> apply(
+            long offset, long timeMs, TopologyCommand command) {
+        Result<TopologyUpdate> outcome =
                 switch (command) {
                     case ApplyChange(int node, TopologyChange change) ->
                             applyChange(offset, node, change);
                     case ApplyChangeIf(WriteCondition condition, TopologyChange change) ->
                             condition.holds(state.versionReplacedBy(change))
                                     ? applyChange(offset, TopologyCommand.FIRST_NODE, change)
-                                    : TopologyOutcome.Rejected.CONDITION_FAILED;
+                                    : TopologyUpdate.CONDITION_FAILED;
                     case DeclareSingleReplicaQueue(int node, DeclareQueue request) ->
                             markChanged(
                                     request.vhost(),
@@ -194,14 +196,14 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                     case Boot(int node, boolean alone) -> vhosts.boot(node, alone);
                     case ConnectionClosed(String owner) -> queues.deleteExclusiveQueues(owner);
                 };
-        if (outcome instanceof Done done && done.changed()) {
+        if (outcome instanceof Result.Applied(TopologyUpdate done) && done.changed()) {
             state.revision = offset;
             changed = true;
         }
         return Applied.of(outcome);
     }
 
-    private TopologyOutcome applyChange(long offset, int node, TopologyChange change) {
+    private Result<TopologyUpdate> applyChange(long offset, int node, TopologyChange change) {
         return switch (change) {
             case DeclareExchange request ->
                     markChanged(request.vhost(), exchanges.declare(offset, request));
@@ -227,8 +229,8 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     }
 
     /// Marks the virtual host's view as stale if the outcome is a change.
-    private TopologyOutcome markChanged(String vhost, TopologyOutcome outcome) {
-        if (outcome instanceof Done done && done.changed()) {
+    private Result<TopologyUpdate> markChanged(String vhost, Result<TopologyUpdate> outcome) {
+        if (outcome instanceof Result.Applied(TopologyUpdate done) && done.changed()) {
             state.changedVhosts.add(vhost);
         }
         return outcome;

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
@@ -8,8 +9,7 @@ import io.mainstay.messaging.api.TopologyChange.DeletePolicy;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhost;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 import io.mainstay.messaging.topology.view.RoutedExchange;
 
@@ -23,7 +23,7 @@ final class VhostChangeHandler {
         this.state = state;
     }
 
-    TopologyOutcome put(long offset, PutVhost request) {
+    Result<TopologyUpdate> put(long offset, PutVhost request) {
         VhostState vhost = state.vhost(request.name());
         if (vhost == null) {
             if (state.vhosts.size() >= TopologyLimits.MAX_VHOSTS) {
@@ -31,19 +31,19 @@ final class VhostChangeHandler {
                         "a vhost", "vhosts", TopologyLimits.MAX_VHOSTS);
             }
             state.addVhost(request.name(), request.profile(), offset);
-            return Done.CHANGED;
+            return TopologyUpdate.CHANGED;
         }
         if (vhost.profile().equals(request.profile())) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         vhost.profile(request.profile());
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome delete(DeleteVhost request) {
+    Result<TopologyUpdate> delete(DeleteVhost request) {
         VhostState vhost = state.vhosts.remove(request.name());
         if (vhost == null) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         vhost.queues().values().forEach(state.queues::remove);
         boolean permissionsRemoved =
@@ -51,10 +51,10 @@ final class VhostChangeHandler {
         boolean topicPermissionsRemoved =
                 state.topicPermissions.keySet().removeIf(key -> key.vhost().equals(request.name()));
         state.permissionsChanged |= permissionsRemoved || topicPermissionsRemoved;
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome put(PutPolicy request) {
+    Result<TopologyUpdate> put(PutPolicy request) {
         VhostState vhost = state.vhost(request.vhost());
         if (vhost == null) {
             return TopologyRejections.vhostNotFound(request.vhost());
@@ -70,7 +70,7 @@ final class VhostChangeHandler {
                         request.operator());
         PolicyView before = vhost.policies().find(request.name(), request.operator());
         if (policy.equals(before)) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         if (before == null
                 && vhost.policies().count(request.operator()) >= TopologyLimits.MAX_POLICIES) {
@@ -79,21 +79,21 @@ final class VhostChangeHandler {
         }
         vhost.policies().put(policy);
         vhost.applyPolicies();
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
-    TopologyOutcome delete(DeletePolicy request) {
+    Result<TopologyUpdate> delete(DeletePolicy request) {
         VhostState vhost = state.vhost(request.vhost());
         if (vhost == null || vhost.policies().find(request.name(), request.operator()) == null) {
-            return Done.UNCHANGED;
+            return TopologyUpdate.UNCHANGED;
         }
         vhost.policies().remove(request.name(), request.operator());
         vhost.applyPolicies();
-        return Done.CHANGED;
+        return TopologyUpdate.CHANGED;
     }
 
     /// Deletes the resources that do not survive a restart: exclusive and non-durable ones.
-    TopologyOutcome boot(int node, boolean alone) {
+    Result<TopologyUpdate> boot(int node, boolean alone) {
         boolean changed = false;
         for (VhostState vhost : state.vhosts.values()) {
             boolean vhostChanged = false;
@@ -115,7 +115,7 @@ final class VhostChangeHandler {
             }
             changed |= vhostChanged;
         }
-        return changed ? Done.CHANGED : Done.UNCHANGED;
+        return changed ? TopologyUpdate.CHANGED : TopologyUpdate.UNCHANGED;
     }
 
     /// Whether an exclusive or non-durable queue is hosted on another node. Earlier single-node

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
-import io.mainstay.messaging.api.TopologyOutcome;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class ConsumerSelectorTest {
 
                 @Override
                 public void onRejected(
-                        QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {}
+                        QueueConsumer consumer, MessagingError reason, String message) {}
 
                 @Override
                 public void onDelivery(QueueConsumer consumer, Delivery delivery) {}

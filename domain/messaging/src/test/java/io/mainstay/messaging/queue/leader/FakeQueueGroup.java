@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.PayloadStore;
@@ -10,7 +11,7 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -240,7 +241,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     @Override
-    public void deleteQueue(QueueView view, Consumer<TopologyOutcome> done) {
+    public void deleteQueue(QueueView view, Consumer<Result<TopologyUpdate>> done) {
         throw new UnsupportedOperationException();
     }
 

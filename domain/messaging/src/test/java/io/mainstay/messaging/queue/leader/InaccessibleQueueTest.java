@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSession.Transaction;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,7 @@ class InaccessibleQueueTest {
         }
 
         @Override
-        public void onRejected(QueueConsumer consumer, Reason reason, String message) {
+        public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
             events.add("consume: " + reason + " " + message);
         }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class LaggingStreamReplicaTest {
         }
 
         @Override
-        public void onRejected(QueueConsumer consumer, Reason reason, String message) {
+        public void onRejected(QueueConsumer consumer, MessagingError reason, String message) {
             events.add("refused: " + reason);
         }
 

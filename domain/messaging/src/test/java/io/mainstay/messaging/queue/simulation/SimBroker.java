@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.simulation;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.MemoryPool;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -12,7 +13,7 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
@@ -360,7 +361,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         }
 
         @Override
-        public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+        public void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
             SimBroker.this.deleteQueue(queue, done);
         }
     }
@@ -417,11 +418,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         return failedDeletions.contains(queue);
     }
 
-    private void delete(QueueView queue, Consumer<TopologyOutcome> done) {
+    private void delete(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
         if (host.random().nextInt(4) == 0 && failedDeletions.add(queue.id())) {
             host.schedule(
                     host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS),
-                    () -> done.accept(new TopologyOutcome.Unknown("meta is led by nobody")));
+                    () -> done.accept(new Result.Unknown<>("meta is led by nobody")));
             return;
         }
         host.scheduleExternal(
@@ -432,7 +433,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                             host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS),
                             () -> {
                                 refreshTopology();
-                                done.accept(TopologyOutcome.Done.CHANGED);
+                                done.accept(TopologyUpdate.CHANGED);
                             });
                 });
     }
@@ -508,7 +509,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     @Override
-    public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+    public void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
         delete(queue, done);
     }
 

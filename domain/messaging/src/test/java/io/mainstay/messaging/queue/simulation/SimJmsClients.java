@@ -5,6 +5,7 @@ import static io.mainstay.kernel.group.SimHost.require;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -13,7 +14,6 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageHeaders;
 
@@ -281,8 +281,7 @@ final class SimJmsClients {
         public void onSubscribed(QueueConsumer source) {}
 
         @Override
-        public void onRejected(
-                QueueConsumer source, TopologyOutcome.Reason reason, String message) {
+        public void onRejected(QueueConsumer source, MessagingError reason, String message) {
             onCancelled(source, message);
         }
 

@@ -1,8 +1,9 @@
 package io.mainstay.messaging.queue.simulation;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
@@ -193,7 +194,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     }
 
     @Override
-    public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+    public void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done) {
         throw new UnsupportedOperationException();
     }
 

@@ -4,13 +4,13 @@ import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -97,7 +97,7 @@ final class SimRemoteSubscription implements DeliveryListener {
     public void onSubscribed(QueueConsumer source) {}
 
     @Override
-    public void onRejected(QueueConsumer source, Reason reason, String message) {
+    public void onRejected(QueueConsumer source, MessagingError reason, String message) {
         require(isClosedOrDeleted(), "%s is refused: %s", this, message);
     }
 

@@ -4,13 +4,13 @@ import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.QueueState;
 
@@ -130,7 +130,7 @@ final class SimStreamConsumer implements DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer source, Reason reason, String message) {
+    public void onRejected(QueueConsumer source, MessagingError reason, String message) {
         require(!failsOver(), "%s is rejected: %s", this, message);
         close();
     }

@@ -5,6 +5,7 @@ import static io.mainstay.kernel.group.SimHost.require;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -13,7 +14,6 @@ import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 
 import java.util.HashMap;
@@ -170,7 +170,7 @@ final class SimSubscription implements DeliveryListener {
     }
 
     @Override
-    public void onRejected(QueueConsumer source, Reason reason, String message) {
+    public void onRejected(QueueConsumer source, MessagingError reason, String message) {
         close();
     }
 

@@ -7,13 +7,13 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutTopicPermission;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
 
@@ -27,7 +27,7 @@ class QueueRulesTest {
 
     private static void assertRejected(TopologyChange change, String message) {
         assertThat(TopologyChangeRules.validate(change))
-                .isEqualTo(new Rejected(Reason.PRECONDITION_FAILED, message));
+                .isEqualTo(new Rejected<>(MessagingError.PRECONDITION_FAILED, message));
     }
 
     private static void assertInvalid(FieldTable arguments, String argument, String reason) {

@@ -5,13 +5,13 @@ import static io.mainstay.messaging.topology.TopologyFixture.declare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -71,7 +71,7 @@ class QueuePlacerTest {
                                                 declare(name, new FieldTable(arguments)),
                                                 topology.vhost())
                                         .join()))
-                .isInstanceOf(TopologyOutcome.Done.class);
+                .isInstanceOf(Result.Applied.class);
         return groups.get(topology.queue(name).group());
     }
 
@@ -194,7 +194,7 @@ class QueuePlacerTest {
                         declare("between", withA),
                         declare("c", otherFactor))) {
             assertThat(topology.apply(placer.prepare(request, topology.vhost()).join()))
-                    .isInstanceOf(TopologyOutcome.Rejected.class);
+                    .isInstanceOf(Result.Rejected.class);
         }
         assertThat(ColocationArgument.validate(declare("c", withA), true)).isNull();
         assertThat(ColocationArgument.validate(declare("c", withA), false)).isNotNull();

@@ -8,20 +8,20 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.host.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
@@ -71,12 +71,12 @@ class TopologyServiceTest {
         journal.close();
     }
 
-    private static TopologyOutcome get(CompletableFuture<TopologyOutcome> response)
+    private static Result<TopologyUpdate> get(CompletableFuture<Result<TopologyUpdate>> response)
             throws Exception {
         return response.get(60, TimeUnit.SECONDS);
     }
 
-    private TopologyOutcome change(TopologyChange change) throws Exception {
+    private Result<TopologyUpdate> change(TopologyChange change) throws Exception {
         return get(topology.change(change));
     }
 
@@ -86,7 +86,8 @@ class TopologyServiceTest {
 
     @Test
     void completedChangeIsVisibleAndSurvivesARestartIfDurable() throws Exception {
-        Done declared = (Done) change(declare("durable"));
+        TopologyUpdate declared =
+                ((Result.Applied<TopologyUpdate>) change(declare("durable"))).value();
         assertThat(topology.view().queue(declared.queue().id())).isEqualTo(declared.queue());
         change(new DeclareQueue(VHOST, "transient", false, false, "", FieldTable.EMPTY));
         change(exclusive("exclusive", "c1"));
@@ -94,11 +95,11 @@ class TopologyServiceTest {
         assertThat(queues()).containsExactly("durable", "exclusive", "transient");
         close();
         open();
-        assertThat(get(topology.boot())).isEqualTo(Done.CHANGED);
+        assertThat(get(topology.boot())).isEqualTo(TopologyUpdate.CHANGED);
         assertThat(queues()).containsExactly("durable");
         assertThat(topology.view().vhost(VHOST).bindings()).hasSize(1);
         assertThat(topology.view().queue(declared.queue().id())).isEqualTo(declared.queue());
-        assertThat(get(topology.boot())).isEqualTo(Done.UNCHANGED);
+        assertThat(get(topology.boot())).isEqualTo(TopologyUpdate.UNCHANGED);
     }
 
     @Test
@@ -107,10 +108,12 @@ class TopologyServiceTest {
         topology.change(exclusive("b", "c1"));
         topology.change(exclusive("c", "c2"));
         // There is no need to wait, because the log preserves the order.
-        assertThat(get(topology.onConnectionClosed("c1"))).isEqualTo(Done.CHANGED);
+        assertThat(get(topology.onConnectionClosed("c1"))).isEqualTo(TopologyUpdate.CHANGED);
         assertThat(queues()).containsExactly("c");
-        assertThat(topology.onConnectionClosed("c3")).isCompletedWithValue(Done.UNCHANGED);
-        assertThat(topology.onConnectionClosed("c1")).isCompletedWithValue(Done.UNCHANGED);
+        assertThat(topology.onConnectionClosed("c3"))
+                .isCompletedWithValue(TopologyUpdate.UNCHANGED);
+        assertThat(topology.onConnectionClosed("c1"))
+                .isCompletedWithValue(TopologyUpdate.UNCHANGED);
     }
 
     @Test
@@ -119,21 +122,23 @@ class TopologyServiceTest {
         TopologyChange bad = declare("q", table("x-expires", 0));
         assertThat(topology.change(bad))
                 .isCompletedWithValue(
-                        new Rejected(
-                                Reason.PRECONDITION_FAILED,
+                        new Rejected<>(
+                                MessagingError.PRECONDITION_FAILED,
                                 "invalid arg 'x-expires' for queue 'q' in vhost '/': {value_zero,0}"));
         assertThat(topology.view().revision()).isEqualTo(revision);
         change(declare("q"));
         assertThat(topology.change(bad))
                 .isCompletedWithValue(
-                        new Rejected(
-                                Reason.PRECONDITION_FAILED,
+                        new Rejected<>(
+                                MessagingError.PRECONDITION_FAILED,
                                 "inequivalent arg 'x-expires' for queue 'q' in vhost '/': received the value '0' of type 'signedint' but current is"
                                         + " none"));
         // An argument that only another queue type supports is not compared.
         assertThat(topology.change(declare("q", table("x-delivery-limit", 3))))
                 .isCompletedWithValueMatching(
-                        outcome -> outcome instanceof Done done && !done.changed());
+                        outcome ->
+                                outcome instanceof Result.Applied(TopologyUpdate done)
+                                        && !done.changed());
     }
 
     @Test
@@ -143,7 +148,9 @@ class TopologyServiceTest {
         assertThat(change(new DeleteQueue(VHOST, "q", 1)))
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        rejection -> assertThat(rejection.reason()).isEqualTo(Reason.UNAVAILABLE));
+                        rejection ->
+                                assertThat(rejection.reason())
+                                        .isEqualTo(MessagingError.UNAVAILABLE));
         assertThat(get(topology.onConnectionClosed("c1"))).isInstanceOf(Rejected.class);
     }
 
@@ -153,25 +160,29 @@ class TopologyServiceTest {
 
     @Test
     void replicasArgumentIsStoredUnderItsReleasedNameAndIsEquivalentToIt() throws Exception {
-        Done declared = (Done) change(orders(Map.of("x-replicas", 3)));
+        TopologyUpdate declared =
+                ((Result.Applied<TopologyUpdate>) change(orders(Map.of("x-replicas", 3)))).value();
 
         assertThat(declared.queue().arguments().values()).isEqualTo(Map.of("x-copies", 3));
-        assertThat(change(orders(Map.of("x-replicas", 3L)))).isInstanceOf(Done.class);
-        assertThat(change(orders(Map.of("x-copies", 3)))).isInstanceOf(Done.class);
+        assertThat(change(orders(Map.of("x-replicas", 3L)))).isInstanceOf(Result.Applied.class);
+        assertThat(change(orders(Map.of("x-copies", 3)))).isInstanceOf(Result.Applied.class);
         assertThat(change(orders(Map.of("x-copies", 3, "x-replicas", 3L))))
-                .isInstanceOf(Done.class);
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 1)))).message())
+                .isInstanceOf(Result.Applied.class);
+        assertThat(((Rejected<TopologyUpdate>) change(orders(Map.of("x-replicas", 1)))).message())
                 .startsWith("inequivalent arg 'x-replicas'");
-        assertThat(((Rejected) change(orders(Map.of("x-copies", 1)))).message())
+        assertThat(((Rejected<TopologyUpdate>) change(orders(Map.of("x-copies", 1)))).message())
                 .startsWith("inequivalent arg 'x-copies'");
     }
 
     @Test
     void invalidOrContradictoryReplicasArgumentIsRejected() throws Exception {
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 0)))).message())
+        assertThat(((Rejected<TopologyUpdate>) change(orders(Map.of("x-replicas", 0)))).message())
                 .startsWith("invalid arg 'x-replicas'");
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 3, "x-copies", 1)))).reason())
-                .isEqualTo(Reason.PRECONDITION_FAILED);
+        assertThat(
+                        ((Rejected<TopologyUpdate>)
+                                        change(orders(Map.of("x-replicas", 3, "x-copies", 1))))
+                                .reason())
+                .isEqualTo(MessagingError.PRECONDITION_FAILED);
         assertThat(queues()).isEmpty();
     }
 }

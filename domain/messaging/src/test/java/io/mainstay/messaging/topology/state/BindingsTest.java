@@ -10,9 +10,9 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.BindingView;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.Unbind;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 
@@ -31,9 +31,10 @@ class BindingsTest {
 
     @Test
     void duplicateBindingIsStoredOnce() {
-        assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.change(bind("e", "q", "k", table("a", 1)))).isEqualTo(Done.CHANGED);
+        assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(TopologyUpdate.UNCHANGED);
+        assertThat(topology.change(bind("e", "q", "k", table("a", 1))))
+                .isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.vhost().bindings()).hasSize(2);
         assertThat(topology.route("e", "k")).containsExactly("q");
     }
@@ -41,23 +42,25 @@ class BindingsTest {
     @Test
     void sourceAndDestinationMustExist() {
         topology.assertRejected(
-                bind("none", "nor this", "k"), Reason.NOT_FOUND, "no exchange 'none' in vhost '/'");
+                bind("none", "nor this", "k"),
+                MessagingError.NOT_FOUND,
+                "no exchange 'none' in vhost '/'");
         topology.assertRejected(
-                bind("e", "none", "k"), Reason.NOT_FOUND, "no queue 'none' in vhost '/'");
+                bind("e", "none", "k"), MessagingError.NOT_FOUND, "no queue 'none' in vhost '/'");
         topology.assertRejected(
                 bindExchange("e", "none", "k"),
-                Reason.NOT_FOUND,
+                MessagingError.NOT_FOUND,
                 "no exchange 'none' in vhost '/'");
     }
 
     @Test
     void nothingIsBoundToTheDefaultExchange() {
         String not = "operation not permitted on the default exchange";
-        topology.assertRejected(bind("", "q", "k"), Reason.ACCESS_REFUSED, not);
-        topology.assertRejected(bindExchange("e", "", "k"), Reason.ACCESS_REFUSED, not);
+        topology.assertRejected(bind("", "q", "k"), MessagingError.ACCESS_REFUSED, not);
+        topology.assertRejected(bindExchange("e", "", "k"), MessagingError.ACCESS_REFUSED, not);
         topology.assertRejected(
                 new Unbind(VHOST, "", "q", false, "q", FieldTable.EMPTY),
-                Reason.ACCESS_REFUSED,
+                MessagingError.ACCESS_REFUSED,
                 not);
     }
 
@@ -65,11 +68,11 @@ class BindingsTest {
     void removingAMissingBindingSucceeds() {
         topology.assertApplied(bind("e", "q", "k"));
         assertThat(topology.change(new Unbind(VHOST, "e", "q", false, "other", FieldTable.EMPTY)))
-                .isEqualTo(Done.UNCHANGED);
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.change(new Unbind(VHOST, "e", "q", false, "k", table("a", 1))))
-                .isEqualTo(Done.UNCHANGED);
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.change(new Unbind(VHOST, "e", "q", false, "k", FieldTable.EMPTY)))
-                .isEqualTo(Done.CHANGED);
+                .isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.route("e", "k")).isEmpty();
     }
 
@@ -79,23 +82,23 @@ class BindingsTest {
         topology.assertApplied(exchange("c", "x-consistent-hash"));
         topology.assertRejected(
                 bind("h", "q", "", table("x-match", "some")),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "Invalid x-match field value <<\"some\">>; expected all, any, all-with-x, or any-with-x");
         topology.assertRejected(
                 bind("h", "q", "", table("x-match", 1)),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "Invalid x-match field type signedint (value 1); expected longstr");
         topology.assertRejected(
                 bind("c", "q", "many"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "The binding key must be an integer: <<\"many\">>");
         topology.assertRejected(
                 bind("c", "q", "0"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "The binding key must be greater than 0");
         topology.assertRejected(
                 bind("c", "q", "10001"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "The binding key must not exceed 10000");
         topology.assertApplied(bind("c", "q", "10000"));
     }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.codec.WriteCondition.IfAbsent;
 import io.mainstay.common.codec.WriteCondition.IfPresent;
@@ -12,9 +13,7 @@ import io.mainstay.messaging.api.TopologyChange.PutPolicy;
 import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
-import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyVersions;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
@@ -52,23 +51,23 @@ class ConditionalChangesTest {
         return new PutPolicy("/", "p", pattern, "all", 0, FieldTable.EMPTY, false);
     }
 
-    private TopologyOutcome applyIf(WriteCondition condition, TopologyChange change) {
+    private Result<TopologyUpdate> applyIf(WriteCondition condition, TopologyChange change) {
         return topology.apply(new ApplyChangeIf(condition, change));
     }
 
     @ParameterizedTest
     @MethodSource("twoVersions")
     void changeIsAppliedOnlyIfItsConditionHolds(TopologyChange first, TopologyChange second) {
-        assertThat(applyIf(new IfPresent(), first)).isEqualTo(Rejected.CONDITION_FAILED);
-        assertThat(applyIf(new IfAbsent(), first)).isEqualTo(Done.CHANGED);
-        assertThat(applyIf(new IfAbsent(), second)).isEqualTo(Rejected.CONDITION_FAILED);
+        assertThat(applyIf(new IfPresent(), first)).isEqualTo(TopologyUpdate.CONDITION_FAILED);
+        assertThat(applyIf(new IfAbsent(), first)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(applyIf(new IfAbsent(), second)).isEqualTo(TopologyUpdate.CONDITION_FAILED);
         WriteCondition read =
                 new IfVersion(
                         Objects.requireNonNull(
                                 TopologyVersions.replacedBy(first, topology.view())));
 
-        assertThat(applyIf(read, second)).isEqualTo(Done.CHANGED);
-        assertThat(applyIf(read, first)).isEqualTo(Rejected.CONDITION_FAILED);
-        assertThat(applyIf(new IfPresent(), second)).isEqualTo(Done.UNCHANGED);
+        assertThat(applyIf(read, second)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(applyIf(read, first)).isEqualTo(TopologyUpdate.CONDITION_FAILED);
+        assertThat(applyIf(new IfPresent(), second)).isEqualTo(TopologyUpdate.UNCHANGED);
     }
 }

@@ -11,14 +11,14 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeleteExchange;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyChange.Unbind;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 
@@ -50,10 +50,11 @@ class ExchangesTest {
 
     @Test
     void equivalentRedeclarationChangesNothing() {
-        assertThat(topology.change(exchange("e", "topic"))).isEqualTo(Done.CHANGED);
+        assertThat(topology.change(exchange("e", "topic"))).isEqualTo(TopologyUpdate.CHANGED);
         long revision = topology.view().revision();
-        assertThat(topology.change(exchange("e", "topic"))).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.change(exchange("amq.topic", "topic"))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(exchange("e", "topic"))).isEqualTo(TopologyUpdate.UNCHANGED);
+        assertThat(topology.change(exchange("amq.topic", "topic")))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.view().revision()).isEqualTo(revision);
     }
 
@@ -62,56 +63,56 @@ class ExchangesTest {
         topology.assertApplied(exchange("e", "fanout"));
         topology.assertRejected(
                 exchange("e", "direct"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'type' for exchange 'e' in vhost '/': received 'direct' but current is 'fanout'");
         topology.assertRejected(
                 new DeclareExchange(VHOST, "e", "fanout", false, false, false, FieldTable.EMPTY),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'durable' for exchange 'e' in vhost '/': received 'false' but current is 'true'");
         topology.assertRejected(
                 autoDelete("e", "fanout"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'auto_delete' for exchange 'e' in vhost '/': received 'true' but current is 'false'");
         topology.assertRejected(
                 new DeclareExchange(VHOST, "e", "fanout", true, false, true, FieldTable.EMPTY),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'internal' for exchange 'e' in vhost '/': received 'true' but current is 'false'");
         topology.assertRejected(
                 exchange("e", "fanout", table("alternate-exchange", "other")),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'alternate-exchange' for exchange 'e' in vhost '/': received the value 'other' of type 'longstr' but current is"
                         + " none");
         assertThat(topology.change(exchange("e", "fanout", table("other", 1))))
-                .isEqualTo(Done.UNCHANGED);
+                .isEqualTo(TopologyUpdate.UNCHANGED);
     }
 
     @Test
     void typesNamesAndArgumentsAreChecked() {
         topology.assertRejected(
-                exchange("e", "x"), Reason.COMMAND_INVALID, "unknown exchange type 'x'");
+                exchange("e", "x"), MessagingError.COMMAND_INVALID, "unknown exchange type 'x'");
         topology.assertRejected(
                 exchange("amq.mine", "direct"),
-                Reason.ACCESS_REFUSED,
+                MessagingError.ACCESS_REFUSED,
                 "exchange name 'amq.mine' contains reserved prefix 'amq.*'");
         topology.assertRejected(
                 exchange("", "direct"),
-                Reason.ACCESS_REFUSED,
+                MessagingError.ACCESS_REFUSED,
                 "operation not permitted on the default exchange");
         topology.assertRejected(
                 exchange("e", "direct", table("alternate-exchange", 1)),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "invalid type 'signedint' for arg 'alternate-exchange' in exchange 'e' in vhost '/'");
         topology.assertRejected(
                 exchange("e", "x-delayed-message"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "Invalid argument, 'x-delayed-type' must be an existing exchange type");
         topology.assertRejected(
                 exchange("e", "x-consistent-hash", table("hash-property", "reply_to")),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "Unsupported property: reply_to");
         topology.assertRejected(
                 new DeclareExchange("no", "e", "direct", true, false, false, FieldTable.EMPTY),
-                Reason.NOT_FOUND,
+                MessagingError.NOT_FOUND,
                 "vhost 'no' not found");
     }
 
@@ -145,15 +146,17 @@ class ExchangesTest {
 
     @Test
     void deleteIgnoresAMissingExchangeAndHonoursIfUnused() {
-        assertThat(topology.change(new DeleteExchange(VHOST, "e", true))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeleteExchange(VHOST, "e", true)))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(exchange("e", "direct"));
         topology.assertApplied(declare("q"));
         topology.assertApplied(bind("e", "q", "k"));
         topology.assertRejected(
                 new DeleteExchange(VHOST, "e", true),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "exchange 'e' in vhost '/' in use");
-        assertThat(topology.change(new DeleteExchange(VHOST, "e", false))).isEqualTo(Done.CHANGED);
+        assertThat(topology.change(new DeleteExchange(VHOST, "e", false)))
+                .isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.vhost().bindings()).isEmpty();
         assertThat(topology.vhost().bindingsTo("q", false)).isEmpty();
     }
@@ -162,11 +165,11 @@ class ExchangesTest {
     void reservedExchangesCannotBeDeleted() {
         topology.assertRejected(
                 new DeleteExchange(VHOST, "", false),
-                Reason.ACCESS_REFUSED,
+                MessagingError.ACCESS_REFUSED,
                 "operation not permitted on the default exchange");
         topology.assertRejected(
                 new DeleteExchange(VHOST, "amq.topic", false),
-                Reason.ACCESS_REFUSED,
+                MessagingError.ACCESS_REFUSED,
                 "deletion of system exchange 'amq.topic' in vhost '/' not allowed");
     }
 

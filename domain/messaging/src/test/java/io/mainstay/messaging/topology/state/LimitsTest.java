@@ -4,14 +4,14 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.DeleteUserLimit;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhost;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhostLimit;
 import io.mainstay.messaging.api.TopologyChange.PutUserLimit;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyChange.PutVhostLimit;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.topology.TopologyFixture;
@@ -36,11 +36,11 @@ class LimitsTest {
         topology.assertApplied(TopologyFixture.declare("b"));
         topology.assertRejected(
                 TopologyFixture.declare("c"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "cannot declare queue 'c': queue limit in vhost '/' (2) is reached");
         topology.assertRejected(
                 TopologyFixture.exclusive("c", "someone"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "cannot declare queue 'c': queue limit in vhost '/' (2) is reached");
         topology.assertApplied(TopologyFixture.declare("b"));
 
@@ -60,12 +60,12 @@ class LimitsTest {
     void limitsAreListedAndDeletedWithTheirVhost() {
         topology.assertRejected(
                 new PutVhostLimit("shop", VhostLimit.MAX_CONNECTIONS, 1),
-                Reason.NOT_FOUND,
+                MessagingError.NOT_FOUND,
                 "vhost 'shop' not found");
         topology.assertApplied(new PutVhost("shop", ""));
         PutVhostLimit limit = new PutVhostLimit("shop", VhostLimit.MAX_CONNECTIONS, 7);
-        assertThat(topology.change(limit)).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(limit)).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(limit)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(limit)).isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_CONNECTIONS))
                 .isEqualTo(7);
         assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_QUEUES))
@@ -85,8 +85,8 @@ class LimitsTest {
         assertThat(topology.view().effectiveLimit("bob", UserLimit.MAX_CHANNELS))
                 .isEqualTo(Long.MAX_VALUE);
         DeleteUserLimit delete = new DeleteUserLimit("ann", UserLimit.MAX_CHANNELS);
-        assertThat(topology.change(delete)).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(delete)).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(delete)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(delete)).isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(new DeleteUserLimit("ann", UserLimit.MAX_CONNECTIONS));
         assertThat(topology.view().userLimits()).isEmpty();
     }

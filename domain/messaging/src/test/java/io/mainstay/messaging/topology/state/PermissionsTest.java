@@ -4,14 +4,14 @@ import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.TopologyChange.DeletePermission;
 import io.mainstay.messaging.api.TopologyChange.DeleteTopicPermission;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhost;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
 import io.mainstay.messaging.api.TopologyChange.PutTopicPermission;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.topology.TopologyFixture;
 
@@ -70,20 +70,22 @@ class PermissionsTest {
     void permissionsAreListedReplacedDeletedAndRemovedWithTheirVhost() {
         topology.assertRejected(
                 new PutPermission("ann", "shop", ".*", ".*", ".*"),
-                Reason.NOT_FOUND,
+                MessagingError.NOT_FOUND,
                 "vhost 'shop' not found");
         topology.assertApplied(new PutVhost("shop", ""));
         PutPermission all = new PutPermission("ann", "shop", ".*", ".*", ".*");
-        assertThat(topology.change(all)).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(all)).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(all)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(all)).isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(new PutTopicPermission("ann", "shop", "e", "", ""));
         topology.assertApplied(new PutTopicPermission("ann", "shop", "f", "", ""));
         assertThat(topology.view().permission("ann", "shop")).isNotNull();
         assertThat(topology.change(new DeleteTopicPermission("ann", "shop", "")))
-                .isEqualTo(Done.CHANGED);
+                .isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.view().topicPermissions()).isEmpty();
-        assertThat(topology.change(new DeletePermission("ann", "shop"))).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(new DeletePermission("ann", "shop"))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeletePermission("ann", "shop")))
+                .isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(new DeletePermission("ann", "shop")))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(all);
         topology.assertApplied(new DeleteVhost("shop"));
         assertThat(topology.view().permissions()).isEmpty();

@@ -8,14 +8,14 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueSettings.Overflow;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeletePolicy;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.rules.TopologyChangeRules;
@@ -222,18 +222,20 @@ class PoliciesTest {
     @Test
     void policiesAreListedReplacedAndDeleted() {
         PutPolicy policy = policy("p", "", table("max-length", 1));
-        assertThat(topology.change(policy)).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(policy)).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(policy)).isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(policy)).isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(operator("p", table("max-length", 2)));
         assertThat(topology.vhost().policies()).hasSize(2);
-        assertThat(topology.change(new DeletePolicy(VHOST, "p", true))).isEqualTo(Done.CHANGED);
-        assertThat(topology.change(new DeletePolicy(VHOST, "p", true))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeletePolicy(VHOST, "p", true)))
+                .isEqualTo(TopologyUpdate.CHANGED);
+        assertThat(topology.change(new DeletePolicy(VHOST, "p", true)))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.vhost().policies()).hasSize(1);
     }
 
     private static void assertInvalid(PutPolicy policy, String message) {
         assertThat(TopologyChangeRules.validate(policy))
-                .isEqualTo(new Rejected(Reason.PRECONDITION_FAILED, message));
+                .isEqualTo(new Rejected<>(MessagingError.PRECONDITION_FAILED, message));
     }
 
     @Test

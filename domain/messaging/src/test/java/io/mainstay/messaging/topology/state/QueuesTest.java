@@ -9,16 +9,17 @@ import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteVhost;
 import io.mainstay.messaging.api.TopologyChange.PutVhost;
-import io.mainstay.messaging.api.TopologyOutcome.Done;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
@@ -44,10 +45,12 @@ class QueuesTest {
 
     @Test
     void outcomeContainsTheCurrentQueue() {
-        Done first = (Done) topology.change(declare("q"));
+        TopologyUpdate first =
+                ((Result.Applied<TopologyUpdate>) topology.change(declare("q"))).value();
         assertThat(first.changed()).isTrue();
         assertThat(first.queue()).isEqualTo(topology.queue("q"));
-        assertThat(topology.change(declare("q"))).isEqualTo(new Done(first.queue(), false));
+        assertThat(topology.change(declare("q")))
+                .isEqualTo(new Result.Applied<>(new TopologyUpdate(first.queue(), false)));
     }
 
     @Test
@@ -95,22 +98,27 @@ class QueuesTest {
         long first = topology.queue("q").id();
         topology.assertApplied(new DeleteQueue(VHOST, "q", first));
         topology.assertApplied(declare("q"));
-        assertThat(topology.change(new DeleteQueue(VHOST, "q", first))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeleteQueue(VHOST, "q", first)))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
         assertThat(topology.vhost().queue("q")).isNotNull();
-        assertThat(topology.change(new DeleteQueue(VHOST, "none", 1))).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.change(new DeleteQueue("none", "q", 1))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeleteQueue(VHOST, "none", 1)))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
+        assertThat(topology.change(new DeleteQueue("none", "q", 1)))
+                .isEqualTo(TopologyUpdate.UNCHANGED);
     }
 
     @Test
     void aQueueOfAnotherConnectionIsLocked() {
         topology.assertApplied(exclusive("q", "connection 1"));
         assertThat(topology.queue("q").durable()).isFalse();
-        assertThat(topology.change(exclusive("q", "connection 1"))).isInstanceOf(Done.class);
+        assertThat(topology.change(exclusive("q", "connection 1")))
+                .isInstanceOf(Result.Applied.class);
         String locked =
                 "cannot obtain exclusive access to locked queue 'q' in vhost '/'. It could be originally declared on another connection or the"
                         + " exclusive property value does not match that of the original declaration.";
-        topology.assertRejected(exclusive("q", "connection 2"), Reason.RESOURCE_LOCKED, locked);
-        topology.assertRejected(transientQueue("q"), Reason.RESOURCE_LOCKED, locked);
+        topology.assertRejected(
+                exclusive("q", "connection 2"), MessagingError.RESOURCE_LOCKED, locked);
+        topology.assertRejected(transientQueue("q"), MessagingError.RESOURCE_LOCKED, locked);
     }
 
     @Test
@@ -118,23 +126,23 @@ class QueuesTest {
         topology.assertApplied(declare("q", table("x-message-ttl", 1000)));
         topology.assertRejected(
                 new DeclareQueue(VHOST, "q", false, false, "", table("x-message-ttl", 1000)),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'durable' for queue 'q' in vhost '/': received 'false' but current is 'true'");
         topology.assertRejected(
                 new DeclareQueue(VHOST, "q", true, true, "", table("x-message-ttl", 1000)),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'auto_delete' for queue 'q' in vhost '/': received 'true' but current is 'false'");
         topology.assertRejected(
                 declare("q", table("x-message-ttl", 2000L)),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'x-message-ttl' for queue 'q' in vhost '/': received '2000' but current is '1000'");
         topology.assertRejected(
                 declare("q"),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'x-message-ttl' for queue 'q' in vhost '/': received none but current is the value '1000' of type 'signedint'");
         topology.assertRejected(
                 declare("q", table("x-message-ttl", 1000).with("x-queue-type", "quorum")),
-                Reason.PRECONDITION_FAILED,
+                MessagingError.PRECONDITION_FAILED,
                 "inequivalent arg 'x-queue-type' for queue 'q' in vhost '/': received 'quorum' but current is 'classic'");
     }
 
@@ -165,7 +173,7 @@ class QueuesTest {
     void numbersAreComparedByValueAndUnknownArgumentsNotAtAll() {
         topology.assertApplied(declare("q", table("x-message-ttl", 1000)));
         assertThat(topology.change(declare("q", table("x-message-ttl", 1000L))))
-                .isEqualTo(new Done(topology.queue("q"), false));
+                .isEqualTo(new Result.Applied<>(new TopologyUpdate(topology.queue("q"), false)));
         assertThat(
                         topology.change(
                                 declare(
@@ -173,7 +181,7 @@ class QueuesTest {
                                         table("x-message-ttl", (short) 1000)
                                                 .with("x-mine", "?")
                                                 .with("x-queue-type", "classic"))))
-                .isEqualTo(new Done(topology.queue("q"), false));
+                .isEqualTo(new Result.Applied<>(new TopologyUpdate(topology.queue("q"), false)));
     }
 
     @Test
@@ -188,15 +196,15 @@ class QueuesTest {
         topology.assertApplied(bind("e", "transient", "k"));
         topology.assertApplied(bind("t", "durable", "k"));
         topology.assertApplied(bind("amq.fanout", "exclusive", ""));
-        assertThat(topology.apply(new Boot(2, false))).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.apply(new Boot(1))).isEqualTo(Done.CHANGED);
+        assertThat(topology.apply(new Boot(2, false))).isEqualTo(TopologyUpdate.UNCHANGED);
+        assertThat(topology.apply(new Boot(1))).isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.vhost().queues())
                 .extracting(QueueView::name)
                 .containsExactly("durable");
         assertThat(topology.vhost().exchange("t")).isNull();
         assertThat(topology.vhost().bindings()).hasSize(1);
         assertThat(topology.route("e", "k")).containsExactly("durable");
-        assertThat(topology.apply(new Boot(1))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.apply(new Boot(1))).isEqualTo(TopologyUpdate.UNCHANGED);
     }
 
     @Test
@@ -205,10 +213,10 @@ class QueuesTest {
         topology.assertApplied(exclusive("a", "c1"));
         topology.assertApplied(new DeclareQueue("shop", "b", false, false, "c1", FieldTable.EMPTY));
         topology.assertApplied(exclusive("other", "c2"));
-        assertThat(topology.apply(new ConnectionClosed("c1"))).isEqualTo(Done.CHANGED);
+        assertThat(topology.apply(new ConnectionClosed("c1"))).isEqualTo(TopologyUpdate.CHANGED);
         assertThat(topology.vhost().queues()).extracting(QueueView::name).containsExactly("other");
         assertThat(topology.view().vhost("shop").queues()).isEmpty();
-        assertThat(topology.apply(new ConnectionClosed("c1"))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.apply(new ConnectionClosed("c1"))).isEqualTo(TopologyUpdate.UNCHANGED);
     }
 
     @Test
@@ -219,7 +227,7 @@ class QueuesTest {
         topology.assertApplied(new DeleteVhost("shop"));
         assertThat(topology.view().vhost("shop")).isNull();
         assertThat(topology.view().queue(id)).isNull();
-        assertThat(topology.change(new DeleteVhost("shop"))).isEqualTo(Done.UNCHANGED);
+        assertThat(topology.change(new DeleteVhost("shop"))).isEqualTo(TopologyUpdate.UNCHANGED);
         topology.assertApplied(new PutVhost("shop", ""));
         assertThat(topology.view().vhost("shop").queues()).isEmpty();
     }

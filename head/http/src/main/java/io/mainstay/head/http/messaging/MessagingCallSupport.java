@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -12,9 +13,10 @@ import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.RequestClient;
@@ -206,31 +208,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             return;
         }
         var response =
-                request.<TopologyOutcome>onLoop(
-                        outcome -> {
-                            switch (outcome) {
-                                case TopologyOutcome.Done done -> {
-                                    if (done.changed() || notFoundMessage.isEmpty()) {
-                                        request.respond(
-                                                200, new ChangedTopologyJson(done.changed()));
-                                    } else {
-                                        request.respondError(404, "NOT_FOUND", notFoundMessage, "");
-                                    }
-                                }
-                                case TopologyOutcome.Rejected rejected
-                                        when rejected.equals(
-                                                TopologyOutcome.Rejected.CONDITION_FAILED) ->
-                                        request.rejectCondition(condition, "the resource");
-                                case TopologyOutcome.Rejected(var reason, String message) ->
-                                        respondRejected(request, reason, message);
-                                case TopologyOutcome.Unknown(String message) ->
-                                        request.respondError(
-                                                503,
-                                                "UNKNOWN",
-                                                message,
-                                                "a retry of the same request");
-                            }
-                        });
+                request.<Result<TopologyUpdate>>onLoop(
+                        outcome -> respond(request, condition, outcome, notFoundMessage));
         messaging
                 .topology()
                 .changeIf(condition, change)
@@ -242,17 +221,39 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                         });
     }
 
+    private static void respond(
+            AdminRequest request,
+            WriteCondition condition,
+            Result<TopologyUpdate> result,
+            String notFoundMessage) {
+        if (result.equals(TopologyUpdate.CONDITION_FAILED)) {
+            request.rejectCondition(condition, "the resource");
+        } else if (result instanceof Result.Rejected(var reason, String message)) {
+            respondRejected(request, reason, message);
+        } else {
+            request.respondTo(
+                    result,
+                    update -> {
+                        if (update.changed() || notFoundMessage.isEmpty()) {
+                            request.respond(200, new ChangedTopologyJson(update.changed()));
+                        } else {
+                            request.respondError(404, "NOT_FOUND", notFoundMessage, "");
+                        }
+                    });
+        }
+    }
+
     /// Rewrites Erlang's `<<"text">>` quoting, which some of the RabbitMQ-compatible messages use,
     /// as `'text'`.
     private static String stripErlangQuotes(String message) {
         return ERLANG_BINARY.matcher(message).replaceAll("'$1'");
     }
 
-    private static String auditOutcome(TopologyOutcome outcome) {
+    private static String auditOutcome(Result<TopologyUpdate> outcome) {
         return switch (outcome) {
-            case TopologyOutcome.Done done -> done.changed() ? "done" : "nothing to do";
-            case TopologyOutcome.Rejected(var reason, String message) -> "rejected: " + message;
-            case TopologyOutcome.Unknown(String message) -> "unknown: " + message;
+            case Result.Applied(TopologyUpdate done) -> done.changed() ? "done" : "nothing to do";
+            case Result.Rejected(var reason, String message) -> "rejected: " + message;
+            case Result.Unknown(String message) -> "unknown: " + message;
         };
     }
 
@@ -267,16 +268,11 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return false;
     }
 
-    static void respondRejected(
-            AdminRequest request, TopologyOutcome.Reason reason, String message) {
+    static void respondRejected(AdminRequest request, Result.Reason reason, String message) {
         int status =
-                switch (reason) {
-                    case NOT_FOUND -> 404;
-                    case PRECONDITION_FAILED, RESOURCE_LOCKED -> 409;
-                    case ACCESS_REFUSED -> 403;
-                    case COMMAND_INVALID -> 400;
-                    case INACCESSIBLE, UNAVAILABLE -> 503;
-                };
-        request.respondError(status, reason.name(), stripErlangQuotes(message), "");
+                reason == MessagingError.ACCESS_REFUSED
+                        ? 403
+                        : AdminRequest.statusOf(reason.kind());
+        request.respondError(status, reason.code(), stripErlangQuotes(message), "");
     }
 }
