@@ -1,5 +1,7 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.platform.TimerService;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -17,11 +19,11 @@ public final class LeaderContext<M, R> {
 
     private final Replica<M, R> replica;
     private final int term;
-    private final ServiceTimers timers;
+    private final TimerService timers;
     private final Scope scope;
     private volatile @Nullable Supplier<CompletableFuture<?>> preparation;
 
-    LeaderContext(Replica<M, R> replica, int term, ServiceTimers timers, Scope scope) {
+    LeaderContext(Replica<M, R> replica, int term, TimerService timers, Scope scope) {
         this.replica = replica;
         this.term = term;
         this.timers = timers;

@@ -3,6 +3,7 @@ package io.mainstay.kernel.runtime;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.platform.TimerService;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ public final class Replica<M, R> {
 
     private final RaftGroup group;
     private final M machine;
-    private final ServiceTimers timers;
+    private final TimerService timers;
     private final CommandWriter<R> writer;
     private final CommandWriter<R> freeingWriter;
     private final Scope scope = new Scope();
@@ -37,7 +38,7 @@ public final class Replica<M, R> {
     Replica(
             RaftGroup group,
             M machine,
-            ServiceTimers timers,
+            TimerService timers,
             CommandWriter<R> writer,
             CommandWriter<R> freeingWriter) {
         this.group = group;

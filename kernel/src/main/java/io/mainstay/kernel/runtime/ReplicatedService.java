@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.platform.TimerService;
 
 import org.jspecify.annotations.Nullable;
 
@@ -178,7 +179,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                 });
     }
 
-    private synchronized void attach(RaftGroup group, ServiceTimers timers) {
+    private synchronized void attach(RaftGroup group, TimerService timers) {
         M machine = created.remove(group.id());
         if (machine == null || closed) {
             return;

@@ -11,6 +11,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
+import io.mainstay.platform.TimerService;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,7 +32,7 @@ public final class ServiceRuntime implements AutoCloseable {
     private final Consumer<ReplicaListener> replicaSource;
     private final IntSupplier dataGroups;
     private final Clock clock;
-    private final ServiceTimers timers;
+    private final TimerService timers;
     private final RpcTransport transport;
     private final ReplicaLocator locator;
     private final RemoteReplicas remote;
@@ -58,7 +59,7 @@ public final class ServiceRuntime implements AutoCloseable {
         this.replicaSource = replicaSource;
         this.dataGroups = dataGroups;
         this.clock = clock;
-        this.timers = new ServiceTimers(clock, TICK);
+        this.timers = new TimerService(clock, TICK);
         this.transport = rpc.transport();
         this.largeResponses = new LargeResponses(rpc, clock);
         this.locator = new ReplicaLocator(rpc, clock);
@@ -190,7 +191,7 @@ public final class ServiceRuntime implements AutoCloseable {
         replicaSource.accept(listener);
     }
 
-    ServiceTimers timers() {
+    public TimerService timers() {
         return timers;
     }
 
@@ -202,12 +203,12 @@ public final class ServiceRuntime implements AutoCloseable {
         return GroupKind.DATA.ids(dataGroups.getAsInt());
     }
 
-    /// Stops the timer thread. Each domain closes its own services.
     /// Whether the cluster has enabled this format level. Every node hosts `meta`, and so knows it.
     boolean acceptsFormatLevel(int level) {
         return hosted.values().stream().allMatch(group -> group.acceptsFormatLevel(level));
     }
 
+    /// Stops the timer thread. Each domain closes its own services.
     @Override
     public void close() {
         scope.close();

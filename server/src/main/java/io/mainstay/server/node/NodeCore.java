@@ -46,6 +46,7 @@ import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
+import io.mainstay.platform.TimerService;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
@@ -346,6 +347,7 @@ public record NodeCore(
                         services.get(PeerRpc.class),
                         platform.clock());
         services.register(ServiceRuntime.class, runtime);
+        services.register(TimerService.class, runtime.timers());
         runtime.every(ServiceRuntime.TICK, services.get(MemoryTree.class)::maintain);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);

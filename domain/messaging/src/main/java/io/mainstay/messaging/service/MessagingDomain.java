@@ -184,7 +184,9 @@ public final class MessagingDomain implements Domain {
                             + " s; check the server log");
         }
         NodeServices services = context.services();
-        services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);
+        services.find(PeerRpc.class)
+                .ifPresent(
+                        rpc -> messaging.startClusterSync(rpc, services.get(ServiceRuntime.class)));
         services.find(TieredStorage.class).ifPresent(service::useTiers);
         // The topics domain starts after messaging, so look it up lazily.
         messaging

@@ -279,7 +279,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     /// Starts exchanging queue stats with the other nodes. From now on a topology change completes
     /// only when it is visible on all nodes. Call it after [#start].
-    void startClusterSync(PeerRpc rpc) {
+    void startClusterSync(PeerRpc rpc, ServiceRuntime runtime) {
         MessagingClusterView nodes = router.nodes();
         replyForwarder = new RpcDirectReplyForwarder(rpc, platform.random().nextLong());
         clients.setRemoteConnections(
@@ -288,7 +288,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 new ClusterWideTopology(topology(), rpc, nodes.reachable());
         topology = clusterTopology;
         topologyNotifier.setClusterTopology(clusterTopology);
-        stats.startClusterSync(rpc, platform.threads());
+        stats.startClusterSync(rpc, runtime);
     }
 
     /// Returns the service for topic-backed streams.
@@ -406,7 +406,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
         topologyThread.close();
         queues.close();
         ticker.close();
-        stats.close();
 
         router.close();
         if (readers != null) {

@@ -1,12 +1,12 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.remote.QueueStatsPage;
-import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /// Holds the latest stats of every queue. The dispatchers on this node report theirs after each
 /// iteration; those of queues that other nodes lead are polled. Thread-safe.
-final class QueueStatsRegistry implements AutoCloseable {
+final class QueueStatsRegistry {
 
     /// The maximum age of the stats of queues on other nodes.
     private static final Duration STATS_POLL_INTERVAL = Duration.ofSeconds(2);
@@ -38,15 +38,13 @@ final class QueueStatsRegistry implements AutoCloseable {
     /// appear empty until its next leader reports.
     private final Map<Long, QueueStats> lastReported = new ConcurrentHashMap<>();
 
-    private Threads.@Nullable Handle statsTicker;
-
     QueueStatsRegistry(HostedQueueGroups hosted, Supplier<TopologyView> topology) {
         this.hosted = hosted;
         this.topology = topology;
     }
 
     /// Starts exchanging stats with the other nodes.
-    void startClusterSync(PeerRpc rpc, Threads threads) {
+    void startClusterSync(PeerRpc rpc, ServiceRuntime runtime) {
         QueueStatsPoller leaders =
                 new QueueStatsPoller(
                         rpc,
@@ -54,17 +52,15 @@ final class QueueStatsRegistry implements AutoCloseable {
                         this::leaderStats,
                         (_, reported) -> lastReported.putAll(reported));
         Runnable pollReaders = streamReaderStats.startClusterSync(rpc);
-        statsTicker =
-                threads.every(
-                        "mainstay-remote-stats",
-                        STATS_POLL_INTERVAL,
-                        () -> {
-                            if (!rpc.transport().others().isEmpty()) {
-                                prune();
-                            }
-                            leaders.refresh();
-                            pollReaders.run();
-                        });
+        runtime.every(
+                STATS_POLL_INTERVAL,
+                () -> {
+                    if (!rpc.transport().others().isEmpty()) {
+                        prune();
+                    }
+                    leaders.refresh();
+                    pollReaders.run();
+                });
     }
 
     /// Removes the stats of deleted queues, and retires those of queues that this node no longer leads.
@@ -134,12 +130,5 @@ final class QueueStatsRegistry implements AutoCloseable {
 
     void removeStats(long queue) {
         stats.remove(queue);
-    }
-
-    @Override
-    public void close() {
-        if (statsTicker != null) {
-            statsTicker.close();
-        }
     }
 }

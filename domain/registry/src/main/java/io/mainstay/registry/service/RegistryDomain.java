@@ -116,6 +116,9 @@ public final class RegistryDomain implements Domain {
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
         registry.start(rpc);
         context.services()
+                .get(ServiceRuntime.class)
+                .every(RegistryService.PRUNE_INTERVAL, registry::pruneRecentChanges);
+        context.services()
                 .register(
                         ClientBalancer.class,
                         new ClientBalancer(

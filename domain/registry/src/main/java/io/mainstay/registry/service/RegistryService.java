@@ -79,7 +79,7 @@ import java.util.function.Consumer;
 /// run, and [#onListenersOpened] once the heads accept connections.
 public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
-    private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
+    static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
 
     private static final long TYPICAL_INSTANCE_BYTES = 2_500;
 
@@ -235,11 +235,12 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             group.addListener(leadershipListener(group.id()));
         }
         writers = Map.copyOf(created);
-        Threads threads = platform.threads();
-        pushThread.start(threads, pushEngine);
-        running.add(
-                threads.every(
-                        "mainstay-recent", PRUNE_INTERVAL, () -> views.prune(groups.timeMs())));
+        pushThread.start(platform.threads(), pushEngine);
+    }
+
+    /// Call it every [#PRUNE_INTERVAL].
+    void pruneRecentChanges() {
+        views.prune(groups.timeMs());
     }
 
     /// Starts lease expiry. Call it once, when the heads accept connections. Every lease restarts,

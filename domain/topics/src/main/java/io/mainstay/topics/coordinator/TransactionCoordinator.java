@@ -3,7 +3,7 @@ package io.mainstay.topics.coordinator;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
+import io.mainstay.platform.TimerService;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
@@ -43,7 +43,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     private final TransactionStateStore store;
     private final ConsumerGroupCoordinators groupCoordinators;
     private final MarkerWriter markers;
-    private final Threads.Handle ticker;
+    private final TimerService.Task ticker;
 
     /// The transactional ids whose markers are being written.
     private final Map<String, CompletableFuture<Boolean>> completing = new ConcurrentHashMap<>();
@@ -59,6 +59,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     /// Starts the coordinator. The raft groups must be running.
     public TransactionCoordinator(
             Platform platform,
+            TimerService timers,
             TransactionStateStore store,
             ConsumerGroupCoordinators groupCoordinators,
             MarkerWriter markers) {
@@ -66,7 +67,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
         this.store = store;
         this.groupCoordinators = groupCoordinators;
         this.markers = markers;
-        this.ticker = platform.threads().every("mainstay-transactions", TICK, this::tick);
+        this.ticker = timers.every(TICK, this::tick);
     }
 
     @Override

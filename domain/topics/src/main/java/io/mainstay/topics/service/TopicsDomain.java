@@ -284,6 +284,7 @@ public final class TopicsDomain implements Domain {
         TransactionCoordinator transactionCoordinator =
                 new TransactionCoordinator(
                         context.platform(),
+                        runtime.timers(),
                         transactionStore,
                         coordinator,
                         topicStore::endTransaction);

@@ -160,7 +160,8 @@ final class SimulatedBroker {
                 },
                 () -> {});
         transactions =
-                new TransactionCoordinator(platform, log, groups, topicStore::endTransaction);
+                new TransactionCoordinator(
+                        platform, runtime.timers(), log, groups, topicStore::endTransaction);
     }
 
     /// Rejects writes that need disk space, for the given time.

@@ -8,6 +8,7 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.traffic.ProtocolTraffic;
 import io.mainstay.head.base.traffic.TrafficMonitor;
 import io.mainstay.platform.Platform;
+import io.mainstay.platform.TimerService;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,11 @@ public record HeadContext(
     public Authenticator authenticator(ClientProtocol protocol) {
         return new AccessAuthenticator(
                 services.get(AccessControl.class), !loopback, logins.of(protocol));
+    }
+
+    /// Returns the service for short periodic tasks.
+    public TimerService timers() {
+        return services.get(TimerService.class);
     }
 
     /// Returns the counters of a protocol, for its server.

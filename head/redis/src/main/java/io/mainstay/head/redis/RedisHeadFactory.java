@@ -18,7 +18,7 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.keyspace.api.KeyspaceService;
 import io.mainstay.platform.Clock;
-import io.mainstay.platform.Threads;
+import io.mainstay.platform.TimerService;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,10 +151,8 @@ public final class RedisHeadFactory implements HeadFactory {
             return new Running(
                     server,
                     endpoints,
-                    context.platform()
-                            .threads()
+                    context.timers()
                             .every(
-                                    "redis-clients",
                                     RedisClientMonitor.TICK_INTERVAL,
                                     new RedisClientMonitor(head, server)::tick));
         } catch (IOException | RuntimeException failed) {
@@ -210,7 +208,7 @@ public final class RedisHeadFactory implements HeadFactory {
     }
 
     private record Running(
-            TcpServer<RedisConnection> server, List<Endpoint> endpoints, Threads.Handle monitor)
+            TcpServer<RedisConnection> server, List<Endpoint> endpoints, TimerService.Task monitor)
             implements Head {
         @Override
         public void close() {

@@ -106,11 +106,7 @@ public final class SeataHeadFactory implements HeadFactory {
                                             advertised));
             List<Runnable> stops = announce(context, advertised, endpoint);
             Duration tick = interval.compareTo(CLEAN_TICK) < 0 ? interval : CLEAN_TICK;
-            stops.add(
-                    context.platform()
-                                    .threads()
-                                    .every("seata-undo-log", tick, namespaces::cleanUndoLogs)
-                            ::close);
+            stops.add(context.timers().every(tick, namespaces::cleanUndoLogs)::close);
             return new Running(server, endpoint, stops);
         } catch (IOException bindFailure) {
             server.close();

@@ -25,7 +25,7 @@ import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.platform.Threads;
+import io.mainstay.platform.TimerService;
 
 import org.jspecify.annotations.Nullable;
 
@@ -272,10 +272,8 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         return new RunningHead(
                 server,
                 List.copyOf(endpoints),
-                context.platform()
-                        .threads()
+                context.timers()
                         .every(
-                                "mainstay-zookeeper",
                                 TICK_INTERVAL,
                                 () -> {
                                     config.update();
@@ -369,7 +367,9 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     private record RunningHead(
-            TcpServer<ZooKeeperConnection> server, List<Endpoint> endpoints, Threads.Handle ticker)
+            TcpServer<ZooKeeperConnection> server,
+            List<Endpoint> endpoints,
+            TimerService.Task ticker)
             implements Head {
 
         @Override

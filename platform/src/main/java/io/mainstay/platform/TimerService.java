@@ -1,6 +1,4 @@
-package io.mainstay.kernel.runtime;
-
-import io.mainstay.platform.Clock;
+package io.mainstay.platform;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,9 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The periodic tasks of all replicated services of a node. Thread-safe, except for [#tick].
-final class ServiceTimers {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceTimers.class);
+/// The periodic tasks of a node's kernel, domains and heads. They share one thread, so none may
+/// block or take long. Leases, sessions and blocking work use [Threads#every] instead.
+///
+/// Thread-safe, except for [#tick].
+public final class TimerService {
+    private static final Logger LOG = LoggerFactory.getLogger(TimerService.class);
 
     private final Clock clock;
 
@@ -20,7 +21,14 @@ final class ServiceTimers {
 
     private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
 
-    private final class PeriodicTask implements AutoCloseable {
+    /// A scheduled task.
+    public interface Task extends AutoCloseable {
+        /// Cancels the task. A call that has begun may still finish.
+        @Override
+        void close();
+    }
+
+    private final class PeriodicTask implements Task {
         private final long periodNanos;
         private final Runnable work;
         private long dueAt;
@@ -39,20 +47,21 @@ final class ServiceTimers {
         }
     }
 
-    ServiceTimers(Clock clock, Duration tick) {
+    /// @param tick the interval at which the owner calls [#tick]
+    public TimerService(Clock clock, Duration tick) {
         this.clock = clock;
         this.toleranceNanos = tick.toNanos() / 2;
     }
 
-    /// Returns the handle that cancels the task. A call that has begun may still finish.
-    AutoCloseable every(Duration period, Runnable work) {
+    /// Runs `work` every `period`. An exception is logged, and does not stop later calls.
+    public Task every(Duration period, Runnable work) {
         PeriodicTask task = new PeriodicTask(period, work);
         tasks.add(task);
         return task;
     }
 
     /// Runs the tasks that are due. Missed calls are not made up. One thread at a time.
-    void tick() {
+    public void tick() {
         long now = clock.nanoTime();
         for (PeriodicTask task : tasks) {
             if (!task.cancelled && task.dueAt - now <= toleranceNanos) {
@@ -60,7 +69,7 @@ final class ServiceTimers {
                 try {
                     task.work.run();
                 } catch (RuntimeException e) {
-                    LOG.error("A periodic task of a replicated service failed", e);
+                    LOG.error("A periodic task failed", e);
                 }
             }
         }
