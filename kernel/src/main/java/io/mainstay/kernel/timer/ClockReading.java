@@ -20,7 +20,13 @@ public record ClockReading(long earliestMs, long localMs) {
     ///
     /// @param groupMs the raft group's time
     public long endMs(long groupMs, long waitMs) {
-        return waitMs == 0 ? 0 : Math.max(groupMs, localMs) + waitMs;
+        return waitMs == 0 ? 0 : endMs(groupMs, localMs, waitMs);
+    }
+
+    /// Returns the end of a wait whose command carries only [#localMs]; at most [Long#MAX_VALUE].
+    public static long endMs(long groupMs, long localMs, long waitMs) {
+        long startMs = Math.max(groupMs, localMs);
+        return waitMs > 0 && startMs + waitMs < startMs ? Long.MAX_VALUE : startMs + waitMs;
     }
 
     /// Returns the time up to which waits have ended.

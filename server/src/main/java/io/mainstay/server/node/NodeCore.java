@@ -45,6 +45,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.TimerService;
 import io.mainstay.platform.real.RealPlatform;
@@ -351,6 +352,13 @@ public record NodeCore(
         runtime.every(ServiceRuntime.TICK, services.get(MemoryTree.class)::maintain);
         runtime.every(ServiceRuntime.TICK, directory::tick);
         runtime.useDirectory(directory);
+        ClusterClock clusterClock =
+                new ClusterClock(
+                        platform.clock(),
+                        services.get(PeerRpc.class),
+                        () -> placement.placement().level() >= FormatLevel.V0_3);
+        runtime.every(ServiceRuntime.TICK, clusterClock::tick);
+        services.register(ClusterClock.class, clusterClock);
         DirectoryFormatMarker marker =
                 new DirectoryFormatMarker(platform, () -> placement.placement().level());
         parts.add(marker);

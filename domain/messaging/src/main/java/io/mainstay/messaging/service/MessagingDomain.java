@@ -24,6 +24,7 @@ import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.tier.TieredStorage;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
@@ -172,6 +173,7 @@ public final class MessagingDomain implements Domain {
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
         messaging.setFormatLevel(() -> context.placement().placement().level());
+        messaging.setClusterClock(context.services().get(ClusterClock.class));
         if (!messaging.start(
                 context.services().get(ServiceRuntime.class),
                 groups,

@@ -14,6 +14,7 @@ import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.api.MessageCounts;
@@ -26,6 +27,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
@@ -320,6 +322,15 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// Call before [#start].
     void setFormatLevel(IntSupplier level) {
         formatLevel = level;
+    }
+
+    /// Call before [#start].
+    void setClusterClock(ClusterClock clock) {
+        router.setDelayClock(
+                () ->
+                        formatLevel.getAsInt() >= DelayStart.LEVEL && platform.clock().isTrusted()
+                                ? clock.read()
+                                : null);
     }
 
     void setFinalizedCheck(BooleanSupplier check) {

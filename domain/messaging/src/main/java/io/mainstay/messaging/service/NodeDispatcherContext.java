@@ -10,6 +10,7 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
@@ -48,6 +49,11 @@ record NodeDispatcherContext(
         implements DispatcherContext {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDispatcherContext.class);
+
+    @Override
+    public DelayClock delayClock() {
+        return router.delayClock();
+    }
 
     @Override
     public long monotonicMs() {

@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyUpdate;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -52,6 +53,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
 
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
+    private volatile DelayClock delayClock = DelayClock.GROUP_TIME;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
     /// Access to queues through other nodes; `null` until [#connectToPeers].
@@ -131,6 +133,15 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     @Override
     public ThrottledQueues throttledQueues() {
         return throttledQueues;
+    }
+
+    void setDelayClock(DelayClock clock) {
+        delayClock = clock;
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return delayClock;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -170,6 +171,11 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
     @Override
     public ThrottledQueues throttledQueues() {
         return leaderMessaging.groupAccess().throttledQueues();
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return DelayClock.GROUP_TIME;
     }
 
     @Override

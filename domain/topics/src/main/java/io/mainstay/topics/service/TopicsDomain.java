@@ -11,7 +11,6 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.host.RaftGroups;
@@ -193,13 +192,7 @@ public final class TopicsDomain implements Domain {
     private void startHeldRecordsAndLocks(ServiceRuntime runtime, TopicStoreService topicStore) {
         IntSupplier level = () -> context.placement().placement().level();
         PeerRpc rpc = context.services().find(PeerRpc.class).orElse(null);
-        var clusterClock =
-                new ClusterClock(
-                        context.platform().clock(),
-                        rpc,
-                        () -> level.getAsInt() >= FormatLevel.V0_3);
-        runtime.every(ServiceRuntime.TICK, clusterClock::tick);
-        context.services().register(ClusterClock.class, clusterClock);
+        ClusterClock clusterClock = context.services().get(ClusterClock.class);
         held =
                 new HeldRecordService(
                         topicStore,

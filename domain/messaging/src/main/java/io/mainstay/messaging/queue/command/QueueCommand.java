@@ -21,7 +21,7 @@ public sealed interface QueueCommand {
     /// @param bytes the size of the whole message; see
     ///     [io.mainstay.messaging.message.StoredMessage]
     /// @param ttlMs the per-message TTL; -1 for none
-    /// @param targets pairs of queue id and priority
+    /// @param targets pairs of queue id and priority; see also [DelayStart]
     record Publish(long address, int bytes, int bodyBytes, long ttlMs, long[] targets)
             implements QueueCommand {}
 

@@ -144,10 +144,21 @@ public final class QueueCommandCodec {
         if (command instanceof BeginHandoff || command instanceof Handoff) {
             return HANDOFF_VERSION;
         }
+        if (command instanceof Publish publish) {
+            return version(publish.targets());
+        }
+        if (command instanceof PublishChunked publish) {
+            return version(publish.targets());
+        }
         if (command instanceof Guard) {
             return FormatLevel.V0_3;
         }
         return command instanceof Numbered ? NUMBERED_VERSION : VERSION;
+    }
+
+    /// Returns the format version of a publish command with these targets.
+    public static int version(long[] targets) {
+        return DelayStart.of(targets) == DelayStart.NONE ? VERSION : DelayStart.LEVEL;
     }
 
     private static ByteBuffer encodeHeld(long process, long transaction, ByteBuffer command) {

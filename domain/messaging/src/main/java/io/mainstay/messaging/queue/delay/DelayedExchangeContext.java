@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 /// The services that delayed exchanges need from the leader of their raft group.
 public interface DelayedExchangeContext {
 
-    /// Returns the raft group's time, which determines when a message is due.
+    /// Returns the raft group's time, which is that of [#runAt].
     long nowMs();
+
+    DelayClock delayClock();
 
     TopologyView topology();
 

@@ -17,6 +17,9 @@ import java.util.Set;
 /// A delayed exchange holds each message until its `x-delay` has passed. Apply thread only.
 public final class DelayedExchangeManager {
 
+    /// The clocks of the nodes can jump ahead of the raft group's time, as when one first responds.
+    private static final long MAX_WAIT_MS = 1_000;
+
     private final QueueMachine machine;
     private final DelayedExchangeContext context;
     private final Map<Long, LeaderDelayedExchange> exchanges = new HashMap<>();
@@ -125,25 +128,34 @@ public final class DelayedExchangeManager {
         }
     }
 
-    /// Runs one iteration. Returns the time at which the next message is due.
-    public long routeDue(long nowMs) {
-        if (dirty.isEmpty() && nowMs < nextDueMs) {
-            return nextDueMs;
+    /// Runs one iteration. Returns the raft group's time at which the next one is needed.
+    public long routeDue(long groupMs) {
+        if (dirty.isEmpty() && nextDueMs == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
         }
+        long reachedMs = context.delayClock().reachedMs(groupMs);
+        if (!dirty.isEmpty() || nextDueMs <= reachedMs) {
+            routeUpTo(reachedMs);
+        }
+        return nextDueMs == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : groupMs + Math.min(MAX_WAIT_MS, nextDueMs - reachedMs);
+    }
+
+    private void routeUpTo(long reachedMs) {
         for (LeaderDelayedExchange exchange : exchanges.values()) {
-            if (exchange.nextDueMs() <= nowMs) {
+            if (exchange.nextDueMs() <= reachedMs) {
                 dirty.add(exchange);
             }
         }
         for (LeaderDelayedExchange exchange : List.copyOf(dirty)) {
             dirty.remove(exchange);
-            context.runGuarded(exchange::routeDue);
+            context.runGuarded(() -> exchange.routeDue(reachedMs));
             context.reportStats(exchange.view(), exchange.stats());
         }
         nextDueMs = Long.MAX_VALUE;
         for (LeaderDelayedExchange exchange : exchanges.values()) {
             nextDueMs = Math.min(nextDueMs, exchange.nextDueMs());
         }
-        return nextDueMs;
     }
 }

@@ -139,7 +139,7 @@ final class LeaderDelayedExchange {
     }
 
     /// Publishes due messages and settles those that their queues have stored.
-    void routeDue() {
+    void routeDue(long reachedMs) {
         DelayedExchangeState waiting = state;
         if (waiting == null) {
             return;
@@ -150,7 +150,7 @@ final class LeaderDelayedExchange {
                 && !reading
                 && inFlight.size() <= BATCH_MESSAGES
                 && inFlightBytes <= BATCH_BYTES) {
-            List<ReadRequest> batch = nextDueBatch(waiting);
+            List<ReadRequest> batch = nextDueBatch(waiting, reachedMs);
             more = !batch.isEmpty();
             if (more) {
                 loadAndRoute(batch);
@@ -165,8 +165,7 @@ final class LeaderDelayedExchange {
     }
 
     /// Returns the next batch of due messages, and records when the following message is due.
-    private List<ReadRequest> nextDueBatch(DelayedExchangeState waiting) {
-        long now = context.nowMs();
+    private List<ReadRequest> nextDueBatch(DelayedExchangeState waiting, long reachedMs) {
         List<ReadRequest> batch = new ArrayList<>();
         // An array, so that the lambda can update it.
         long[] bytes = {0};
@@ -177,7 +176,7 @@ final class LeaderDelayedExchange {
                             || unreadable.contains(message.address())) {
                         return true;
                     }
-                    if (message.dueMs() > now) {
+                    if (message.dueMs() > reachedMs) {
                         nextDueMs = message.dueMs();
                         return false;
                     }

@@ -3,11 +3,13 @@ package io.mainstay.messaging.queue.ingress;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /// Splits a message's target queues by raft group, and encodes them for a publish command as pairs
 /// of queue id and priority.
@@ -77,13 +79,16 @@ public final class PublishTargets {
         return Durability.LEADER_MEMORY;
     }
 
-    public static long[] of(List<QueueView> queues, int priority) {
+    /// @param delayStartMs supplies the [DelayStart] for a delayed exchange
+    public static long[] of(List<QueueView> queues, int priority, LongSupplier delayStartMs) {
         long[] targets = new long[2 * queues.size()];
         for (int i = 0; i < queues.size(); i++) {
             targets[2 * i] = queues.get(i).id();
             targets[2 * i + 1] = effectivePriority(queues.get(i), priority);
         }
-        return targets;
+        return queues.getFirst().type() == QueueView.Type.DELAYED
+                ? DelayStart.append(targets, delayStartMs.getAsLong())
+                : targets;
     }
 
     private static TreeMap<Integer, List<QueueView>> byGroup(List<QueueView> queues) {

@@ -170,7 +170,7 @@ public final class QueueIngress {
         }
         synchronized (lock) {
             PublishProposalBatch batch = batchWithSpace(bytes);
-            ByteBuffer target = batch.begin(version(message), bytes);
+            ByteBuffer target = batch.begin(version(message, targets), bytes);
             writeIdHeader(target, publisher, message);
             QueueCommandCodec.writePublishHeader(
                     target, message.ttlMs(), message.bodyBytes(), targets, count);
@@ -226,7 +226,7 @@ public final class QueueIngress {
                             + QueueCommandCodec.chunkedHeaderBytes(count)
                             + StoredMessage.bytes(exchange, routingKey, properties.remaining(), 0);
             PublishProposalBatch batch = batchWithSpace(bytes);
-            ByteBuffer target = batch.begin(version(message), bytes);
+            ByteBuffer target = batch.begin(version(message, targets), bytes);
             writeIdHeader(target, publisher, message);
             QueueCommandCodec.writeChunkedHeader(
                     target,
@@ -398,7 +398,7 @@ public final class QueueIngress {
         }
 
         private void write(Proposal proposal) {
-            write(proposal.addInPlace(MachineId.QUEUES, version(message), commandBytes()));
+            write(proposal.addInPlace(MachineId.QUEUES, version(message, targets), commandBytes()));
         }
 
         /// Writes the publish command, whose size is [#commandBytes].
@@ -450,9 +450,9 @@ public final class QueueIngress {
         return id == null ? null : utf8(id.publisher());
     }
 
-    private static int version(OutgoingMessage message) {
+    private static int version(OutgoingMessage message, long[] targets) {
         return message.handoffId() == null
-                ? QueueCommandCodec.VERSION
+                ? QueueCommandCodec.version(targets)
                 : QueueCommandCodec.HANDOFF_VERSION;
     }
 

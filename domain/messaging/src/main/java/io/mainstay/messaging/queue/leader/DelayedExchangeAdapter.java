@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
 import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
@@ -22,6 +23,11 @@ record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext cont
     @Override
     public long nowMs() {
         return dispatcher.nowMs();
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return context.delayClock();
     }
 
     @Override

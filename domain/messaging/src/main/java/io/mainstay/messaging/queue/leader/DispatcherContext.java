@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ public interface DispatcherContext {
 
     /// Returns monotonic time, for measuring durations.
     long monotonicMs();
+
+    DelayClock delayClock();
 
     /// Returns the queues whose publishers are throttled.
     ThrottledQueues throttledQueues();

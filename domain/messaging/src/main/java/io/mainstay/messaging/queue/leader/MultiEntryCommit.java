@@ -133,7 +133,7 @@ final class MultiEntryCommit {
         if (!proposal.fits(bytes)) {
             return false;
         }
-        next.write(beginHeld(proposal, bytes));
+        next.write(beginHeld(proposal, QueueCommandCodec.version(next.targets()), bytes));
         advanceMessage();
         return true;
     }
@@ -152,7 +152,11 @@ final class MultiEntryCommit {
             if (!proposal.fits(bytes)) {
                 return false;
             }
-            next.writeChunked(beginHeld(proposal, bytes), process, upload, chunks);
+            next.writeChunked(
+                    beginHeld(proposal, QueueCommandCodec.version(next.targets()), bytes),
+                    process,
+                    upload,
+                    chunks);
             body = null;
             advanceMessage();
             return true;
@@ -176,13 +180,13 @@ final class MultiEntryCommit {
         if (!proposal.fits(size)) {
             return false;
         }
-        beginHeld(proposal, size).put(bytes);
+        beginHeld(proposal, QueueCommandCodec.VERSION, size).put(bytes);
         advanceCommand();
         return true;
     }
 
-    private ByteBuffer beginHeld(Proposal proposal, int bytes) {
-        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+    private ByteBuffer beginHeld(Proposal proposal, int version, int bytes) {
+        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, version, bytes);
         QueueCommandCodec.writeHeldHeader(target, process, transaction);
         heldCount++;
         return target;

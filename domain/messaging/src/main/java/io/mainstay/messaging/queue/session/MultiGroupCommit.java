@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /// Commits a transaction with one step per raft group that it touches.
 ///
@@ -66,6 +67,7 @@ final class MultiGroupCommit {
     MultiGroupCommit(
             IntFunction<LeaderSession> leaders,
             Transaction transaction,
+            LongSupplier delayStartMs,
             Consumer<Runnable> eventLoop,
             Consumer<Boolean> done) {
         this.leaders = leaders;
@@ -75,7 +77,8 @@ final class MultiGroupCommit {
                 transaction.settlements().stream()
                         .anyMatch(Transaction.PendingSettlement::isAllOrNothing);
         for (Transaction.PendingPublish item : transaction.publishes()) {
-            PublishTargets.split(item.message(), item.targets()).forEach(this::add);
+            PublishTargets.split(item.message(), item.targets())
+                    .forEach(part -> add(part, delayStartMs));
         }
         for (Transaction.PendingSettlement item : transaction.settlements()) {
             Step step = step(item.queue().group());
@@ -86,12 +89,12 @@ final class MultiGroupCommit {
         }
     }
 
-    private void add(PublishTargets.Part part) {
+    private void add(PublishTargets.Part part, LongSupplier delayStartMs) {
         Step step = step(part.group());
         step.messages.add(
                 new TargetedMessage(
                         part.message(),
-                        PublishTargets.of(part.queues(), part.message().priority())));
+                        PublishTargets.of(part.queues(), part.message().priority(), delayStartMs)));
         if (PublishTargets.durability(part.message(), part.queues()) != Durability.LEADER_MEMORY) {
             step.durability = Durability.QUORUM_FSYNC;
         }

@@ -3,6 +3,7 @@ package io.mainstay.messaging.queue.session;
 import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -27,6 +28,8 @@ public interface QueueGroupAccess {
     ThrottledQueues throttledQueues();
 
     long monotonicMs();
+
+    DelayClock delayClock();
 
     /// Deletes a queue from the topology, and passes the outcome to `done`.
     void deleteQueue(QueueView queue, Consumer<Result<TopologyUpdate>> done);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// A connection's [QueueSession]. Routes publishes to the [QueueIngress] of their raft groups, and
 /// all other calls to one [LeaderSession] per group. Event loop only.
@@ -38,6 +39,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
     private static final int OVERHEAD_BYTES = 256;
 
     private final QueueGroupAccess groups;
+    private final LongSupplier delayStartMs;
     private final Executor executor;
 
     /// Created when a raft group is first used.
@@ -61,6 +63,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
     public RoutingQueueSession(QueueGroupAccess groups, Executor executor, MemoryPool memory) {
         this.memory = memory;
         this.groups = groups;
+        this.delayStartMs = () -> groups.delayClock().startMs();
         this.executor = executor;
         this.throttle = new PublisherThrottle(groups.throttledQueues());
     }
@@ -136,7 +139,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                 route.ingress.publish(
                         message,
                         sharedBody,
-                        PublishTargets.of(queues, message.priority()),
+                        PublishTargets.of(queues, message.priority(), delayStartMs),
                         PublishTargets.durability(message, queues),
                         this,
                         listener,
@@ -273,7 +276,12 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     @Override
     public void commit(Transaction transaction, Consumer<Boolean> done) {
-        new MultiGroupCommit(group -> route(group).leader, transaction, this::execute, done)
+        new MultiGroupCommit(
+                        group -> route(group).leader,
+                        transaction,
+                        delayStartMs,
+                        this::execute,
+                        done)
                 .start();
     }
 

@@ -1,6 +1,8 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
+import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -171,9 +173,9 @@ final class PublishApplier {
         if (delayed == null) {
             return 0;
         }
-        long dueMs = timeMs + Math.max(0, publish.ttlMs());
-        // A delay can be as large as Long.MAX_VALUE, so saturate on overflow.
-        dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
+        long dueMs =
+                ClockReading.endMs(
+                        timeMs, DelayStart.of(publish.targets()), Math.max(0, publish.ttlMs()));
         delayed.add(
                 new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
         changes.onExchangeChanged(id, delayed);

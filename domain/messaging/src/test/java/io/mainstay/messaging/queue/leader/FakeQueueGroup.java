@@ -15,6 +15,7 @@ import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
@@ -178,6 +179,11 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     long nowMs() {
         return nowMs;
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return DelayClock.GROUP_TIME;
     }
 
     @Override

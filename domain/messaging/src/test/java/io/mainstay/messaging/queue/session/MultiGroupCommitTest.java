@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 
@@ -85,6 +86,7 @@ class MultiGroupCommitTest {
         new MultiGroupCommit(
                         this::leader,
                         new Transaction(messages, settles),
+                        () -> DelayStart.NONE,
                         Runnable::run,
                         results::add)
                 .start();

@@ -31,6 +31,9 @@ import java.util.Set;
 ///   the ack.
 final class MessageChecker {
 
+    /// Only a step of a clock may shorten a delay.
+    long maxEarlyMs = SimTopology.MAX_CLOCK_SKEW_MS;
+
     /// Event counts for the report.
     static final class Counts {
         long sent;
@@ -322,7 +325,7 @@ final class MessageChecker {
         require(
                 topology.kindOf(queue.id()) == SimTopology.Kind.DEAD
                         || host.nanos() - Objects.requireNonNull(sentNanos.get(id))
-                                >= (message.delayMs() - SimTopology.MAX_CLOCK_SKEW_MS) * 1_000_000,
+                                >= (message.delayMs() - maxEarlyMs) * 1_000_000,
                 "%s: message %d comes too early",
                 location,
                 id);

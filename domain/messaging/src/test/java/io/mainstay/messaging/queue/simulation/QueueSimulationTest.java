@@ -46,6 +46,25 @@ class QueueSimulationTest {
         assertThat(counts.afterDelay).isPositive();
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void clockSkewShortensNoDelay() {
+        MessageChecker.Counts counts =
+                run(
+                        "clockSkewShortensNoDelay",
+                        2,
+                        3,
+                        () -> FaultMix.withGoodClocks(5_000, 30).withConstantSkew(),
+                        () -> {
+                            QueueWorkload workload =
+                                    new QueueWorkload(false, QueueBugInjector.NONE);
+                            // The clocks still step by a millisecond.
+                            workload.messageChecker().maxEarlyMs = 10;
+                            return workload;
+                        });
+        assertThat(counts.afterDelay).isPositive();
+    }
+
     /// Every other run has no disconnects of client nodes, which suspend the check of message groups.
     @Test
     void creditSelectorsGroupsAndJmsTransactionsSurviveFaults() {

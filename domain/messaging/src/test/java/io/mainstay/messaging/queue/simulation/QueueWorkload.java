@@ -8,10 +8,12 @@ import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.simulation.SimTopology.DeletionCause;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
 import io.mainstay.messaging.queue.state.PriorityLevel;
@@ -117,6 +119,22 @@ final class QueueWorkload implements SimWorkload {
 
     boolean isQuiet() {
         return quiet;
+    }
+
+    /// Returns the clock of a node that knows all other clocks exactly.
+    DelayClock delayClock(int node) {
+        return () ->
+                new ClockReading(
+                        brokers.keySet().stream().mapToLong(this::wallMs).min().orElseThrow(),
+                        wallMs(node));
+    }
+
+    private long wallMs(int node) {
+        return brokers.getOrDefault(node, brokers.firstEntry().getValue())
+                .host
+                .platform()
+                .clock()
+                .wallMs();
     }
 
     MessageChecker messageChecker() {

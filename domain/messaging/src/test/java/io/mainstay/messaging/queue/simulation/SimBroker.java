@@ -16,6 +16,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
@@ -356,6 +357,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         }
 
         @Override
+        public DelayClock delayClock() {
+            return workload.delayClock(host.node());
+        }
+
+        @Override
         public long monotonicMs() {
             return SimBroker.this.monotonicMs();
         }
@@ -441,6 +447,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     /// Returns the time on this node's clock.
     long nowMs() {
         return host.platform().clock().wallMs();
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return workload.delayClock(host.node());
     }
 
     @Override

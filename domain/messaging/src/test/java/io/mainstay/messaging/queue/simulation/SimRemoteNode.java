@@ -4,6 +4,7 @@ import io.mainstay.common.Result;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
+import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
@@ -186,6 +187,11 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     @Override
     public ThrottledQueues throttledQueues() {
         return throttledQueues;
+    }
+
+    @Override
+    public DelayClock delayClock() {
+        return broker == null ? workload.delayClock(1 + id % nodes) : broker.delayClock();
     }
 
     @Override

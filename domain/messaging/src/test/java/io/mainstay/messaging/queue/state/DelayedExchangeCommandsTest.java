@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
@@ -31,7 +32,7 @@ class DelayedExchangeCommandsTest {
     private PublishReply apply(QueueCommand command) {
         QueueCommand decoded =
                 switch (command) {
-                    case Publish _, PublishChunked _, Chunk _ -> command;
+                    case Publish _, PublishChunked _, Chunk _, QueueCommand.Held _ -> command;
                     default ->
                             machine.decode(
                                     QueueCommandCodec.VERSION,
@@ -95,6 +96,21 @@ class DelayedExchangeCommandsTest {
         assertThat(machine.delayedExchange(DELAYED)).isNull();
         assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
         assertThat(apply(publish(50, 1, DELAYED, 0))).isEqualTo(PublishReply.STORED);
+    }
+
+    @Test
+    void aDelayCountsFromTheLaterOfTheGroupsTimeAndTheNodesClock() {
+        long[] target = {DELAYED, 0};
+        apply(new OpenDelayed(DELAYED));
+        apply(publish(10, 500, DelayStart.append(target, 700)));
+        apply(publish(20, 500, DelayStart.append(target, 3_000)));
+        apply(new QueueCommand.Held(1, 1, publish(30, 500, DelayStart.append(target, 9_000))));
+        restart();
+        apply(new QueueCommand.CommitHeld(1, 1, 1));
+
+        assertThat(waiting())
+                .extracting(DelayedMessage::dueMs)
+                .containsExactly(1_500L, 3_500L, 9_500L);
     }
 
     @Test
