@@ -125,13 +125,21 @@ public final class LeaseSlot {
     /// Records a heartbeat, which may be older than the last one if another node forwarded it.
     /// Returns false if an eviction is pending. Lock-free; callable from any thread.
     public boolean renew(long nowNanos) {
+        if (!extend(nowNanos)) {
+            return false;
+        }
+        HEARTBEATS.setOpaque(this, (long) HEARTBEATS.getOpaque(this) + 1);
+        return true;
+    }
+
+    /// Like [#renew], but counts no heartbeat. For a registration that another node forwarded.
+    public boolean extend(long nowNanos) {
         while (true) {
             long before = lastHeartbeat;
             if (before == EVICTING) {
                 return false;
             }
             if (LAST_HEARTBEAT.compareAndSet(this, before, later(before, nowNanos))) {
-                HEARTBEATS.setOpaque(this, (long) HEARTBEATS.getOpaque(this) + 1);
                 return true;
             }
         }

@@ -40,7 +40,19 @@ public record HeartbeatBatch(
     /// @param ageMs how long before the batch the heartbeat arrived
     /// @param address its source address, as in [io.mainstay.registry.api.ClientOrigin]
     /// @param session the session id of a streaming client, or empty
-    public record Heartbeat(InstanceKey key, long ageMs, String address, String session) {}
+    /// @param isRegistration whether the instance has only registered at the sender, and has sent no
+    ///     heartbeat yet; always false below format level 6
+    public record Heartbeat(
+            InstanceKey key, long ageMs, String address, String session, boolean isRegistration) {
+
+        public Heartbeat(InstanceKey key, long ageMs, String address, String session) {
+            this(key, ageMs, address, session, false);
+        }
+
+        Heartbeat asRegistration() {
+            return new Heartbeat(key, ageMs, address, session, true);
+        }
+    }
 
     /// An instance whose session ended.
     ///

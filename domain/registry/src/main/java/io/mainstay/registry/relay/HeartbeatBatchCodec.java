@@ -19,6 +19,8 @@ import java.util.Map;
 /// service, address and session, so strings use a dictionary: the first occurrence is a 0 followed
 /// by the string, and later ones are its index, starting at 1.
 ///
+/// If any heartbeat is a registration, a flag for each heartbeat follows the hosts.
+///
 /// Later releases append new fields at the end, which this release ignores.
 public final class HeartbeatBatchCodec implements Codec<HeartbeatBatch> {
 
@@ -52,6 +54,9 @@ public final class HeartbeatBatchCodec implements Codec<HeartbeatBatch> {
         for (HeartbeatBatch.Host host : batch.hosts()) {
             out.fields.text(host.name()).number(host.missing()).number(host.missedAgeMs() + 1);
             out.fields.flag(host.late()).number(host.heartbeatAgeMs());
+        }
+        if (batch.heartbeats().stream().anyMatch(Heartbeat::isRegistration)) {
+            batch.heartbeats().forEach(heartbeat -> out.fields.flag(heartbeat.isRegistration()));
         }
         return out.fields.finish();
     }
@@ -87,6 +92,10 @@ public final class HeartbeatBatchCodec implements Codec<HeartbeatBatch> {
                             in.fields.number() - 1,
                             in.fields.flag(),
                             in.fields.number()));
+        }
+        if (in.fields.hasMore()) {
+            heartbeats.replaceAll(
+                    heartbeat -> in.fields.flag() ? heartbeat.asRegistration() : heartbeat);
         }
         return new HeartbeatBatch(
                 sentNanos, complete, stalledMs, counts, suspended, heartbeats, ends, hosts);

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -56,6 +57,7 @@ final class HeartbeatExchange {
     private final ToIntFunction<ServiceName> groupOf;
     private final Supplier<Map<Integer, Integer>> currentLeaders;
     private final Supplier<Set<Integer>> voters;
+    private final BooleanSupplier marksRegistrations;
     private final LeaseTable table;
     private final PeerHeartbeatTracker peers;
     private final SessionEndListener sessionEndListener;
@@ -83,6 +85,7 @@ final class HeartbeatExchange {
 
     /// @param currentLeaders returns the leader by raft group; -1 if there is none
     /// @param voters returns the nodes that can lead one of those groups
+    /// @param marksRegistrations returns whether the format level allows [Heartbeat#isRegistration]
     /// @param ticker runs tasks on the ticker thread before the next decision
     HeartbeatExchange(
             Clock clock,
@@ -90,6 +93,7 @@ final class HeartbeatExchange {
             ToIntFunction<ServiceName> groupOf,
             Supplier<Map<Integer, Integer>> currentLeaders,
             Supplier<Set<Integer>> voters,
+            BooleanSupplier marksRegistrations,
             LeaseTable table,
             PeerHeartbeatTracker peers,
             SessionEndListener sessionEndListener,
@@ -99,6 +103,7 @@ final class HeartbeatExchange {
         this.groupOf = groupOf;
         this.currentLeaders = currentLeaders;
         this.voters = voters;
+        this.marksRegistrations = marksRegistrations;
         this.table = table;
         this.peers = peers;
         this.sessionEndListener = sessionEndListener;
@@ -160,6 +165,7 @@ final class HeartbeatExchange {
         }
         lastSentAt = now;
         refreshLeaders();
+        batcher.setMarksRegistrations(marksRegistrations.getAsBoolean());
         batcher.setHosts(
                 hosts.size() > MAX_HOSTS
                         ? List.of()
@@ -238,7 +244,7 @@ final class HeartbeatExchange {
         for (Heartbeat heartbeat : batch.heartbeats()) {
             LeaseSlot slot = table.find(heartbeat.key());
             long at = sentAt - heartbeat.ageMs() * NANOS;
-            if (slot != null && slot.renew(at)) {
+            if (slot != null && (heartbeat.isRegistration() ? slot.extend(at) : slot.renew(at))) {
                 LeaseHolder holder = new LeaseHolder(node, heartbeat.session());
                 slot.recordOrigin(ClientOrigin.relayed(heartbeat.address(), holder), node, at);
             }

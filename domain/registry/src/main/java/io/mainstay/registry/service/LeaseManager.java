@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -87,9 +88,12 @@ final class LeaseManager {
 
     /// Starts the heartbeat exchange with the other nodes.
     ///
-    /// @param leaders see [HeartbeatExchange], also for `voters`
+    /// @param leaders see [HeartbeatExchange], also for the later parameters
     void start(
-            PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders, Supplier<Set<Integer>> voters) {
+            PeerRpc rpc,
+            Supplier<Map<Integer, Integer>> leaders,
+            Supplier<Set<Integer>> voters,
+            BooleanSupplier marksRegistrations) {
         logAggregator.setNodeNameResolver(rpc.transport()::displayName);
         exchange =
                 new HeartbeatExchange(
@@ -98,6 +102,7 @@ final class LeaseManager {
                         groupOf,
                         leaders,
                         voters,
+                        marksRegistrations,
                         table,
                         decider.peers(),
                         this::onSessionEnded,

@@ -215,7 +215,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     ///
     /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
-        leaseManager.start(rpc, groups::leaders, groups::voters);
+        leaseManager.start(
+                rpc, groups::leaders, groups::voters, () -> acceptsFormatLevel(FormatLevel.V0_4));
         leaseRpc =
                 new LeaseRpcService(
                         platform.clock(),
@@ -288,8 +289,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                 new RegistryCommand.RegisterIf(condition, registration);
         if (condition instanceof WriteCondition.Always) {
             register(registration, origin, done);
-        } else if (groups.all().stream()
-                .allMatch(group -> group.acceptsFormatLevel(FormatLevel.V0_4))) {
+        } else if (acceptsFormatLevel(FormatLevel.V0_4)) {
             register(command, registration, origin, done);
         } else if (command.check(instance(key).orElse(null)) instanceof Result<Long> rejection) {
             // Until the upgrade is finalized, only the local view can decide.
@@ -297,6 +297,10 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         } else {
             register(registration, origin, done);
         }
+    }
+
+    private boolean acceptsFormatLevel(int level) {
+        return groups.all().stream().allMatch(group -> group.acceptsFormatLevel(level));
     }
 
     /// @param command the command that carries `registration`

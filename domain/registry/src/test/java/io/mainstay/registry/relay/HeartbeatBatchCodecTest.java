@@ -30,7 +30,11 @@ class HeartbeatBatchCodecTest {
         for (int i = random.nextInt(50); i > 0; i--) {
             heartbeats.add(
                     new Heartbeat(
-                            key(random), random.nextLong(1L << 40), text(random), text(random)));
+                            key(random),
+                            random.nextLong(1L << 40),
+                            text(random),
+                            text(random),
+                            random.nextInt(20) == 0));
         }
         for (int i = random.nextInt(5); i > 0; i--) {
             ends.add(new SessionEnd(key(random), random.nextLong(1L << 50), text(random)));

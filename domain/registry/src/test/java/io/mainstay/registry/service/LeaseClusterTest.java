@@ -433,4 +433,29 @@ class LeaseClusterTest {
         return view.global().tripped()
                 || view.services().stream().anyMatch(ProtectionView.Scope::tripped);
     }
+
+    @Test
+    void forwardedRegistrationIsNoHeartbeat() {
+        Client client = cluster.register(SimulatedLeaseCluster.serviceIn(0, 0), "manual", LONG, 2);
+        client.isDead = true;
+        for (int leader : List.of(1, 3)) {
+            cluster.lead(0, leader);
+            cluster.run(1_000);
+            assertThat(cluster.slotAt(leader, client).node()).isEqualTo(2);
+            assertThat(cluster.slotAt(leader, client).heartbeats()).isZero();
+        }
+
+        cluster.receiveHeartbeat(2, client, "");
+        cluster.run(1_000);
+        assertThat(cluster.slotAt(3, client).heartbeats()).isOne();
+    }
+
+    @Test
+    void registrationIsForwardedAsAHeartbeatBelowLevel6() {
+        cluster.marksRegistrations = false;
+        Client client = cluster.register(SimulatedLeaseCluster.serviceIn(0, 0), "manual", LONG, 2);
+        client.isDead = true;
+        cluster.run(1_000);
+        assertThat(cluster.slotAt(1, client).heartbeats()).isOne();
+    }
 }

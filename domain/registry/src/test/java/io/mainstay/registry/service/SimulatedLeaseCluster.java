@@ -50,6 +50,8 @@ final class SimulatedLeaseCluster {
 
     final Set<Integer> voters = new HashSet<>(Set.of(1, 2, 3, 4, 5));
 
+    boolean marksRegistrations = true;
+
     private final Map<Integer, Integer> leaders = new HashMap<>();
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final Set<Integer> dead = new HashSet<>();
@@ -118,7 +120,7 @@ final class SimulatedLeaseCluster {
                                 log.add(evict);
                                 done.accept(new Result.Applied<>(0L));
                             });
-            leases.start(rpc, () -> Map.copyOf(leaders), () -> voters);
+            leases.start(rpc, () -> Map.copyOf(leaders), () -> voters, () -> marksRegistrations);
             leaseRpc =
                     new LeaseRpcService(
                             nodeClock,
@@ -172,7 +174,11 @@ final class SimulatedLeaseCluster {
 
     /// Returns a client's address as that node sees it.
     String addressAt(int id, Client client) {
-        return Objects.requireNonNull(node(id).table.find(client.key)).address();
+        return slotAt(id, client).address();
+    }
+
+    LeaseSlot slotAt(int id, Client client) {
+        return Objects.requireNonNull(node(id).table.find(client.key));
     }
 
     LeaseRpcService leaseRpc(int id) {
@@ -192,6 +198,13 @@ final class SimulatedLeaseCluster {
     }
 
     Client add(String service, String id, LeaseTerms lease, int at) {
+        Client client = register(service, id, lease, at);
+        heartbeat(client);
+        return client;
+    }
+
+    /// Like [#add], without the first heartbeat.
+    Client register(String service, String id, LeaseTerms lease, int at) {
         InstanceKey key = RegistryTestData.key(service, id);
         Client client = new Client(key, lease.intervalMs());
         client.node = at;
@@ -200,7 +213,7 @@ final class SimulatedLeaseCluster {
         apply(
                 new RegistryCommand.Register(
                         RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
-        heartbeat(client);
+        node(at).leases.onHeartbeat(slotAt(at, client), new ClientOrigin(client.address));
         return client;
     }
 
