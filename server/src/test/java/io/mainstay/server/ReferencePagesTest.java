@@ -33,6 +33,8 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Checks the generated pages under `docs`, and the ports in `packaging`.
@@ -82,6 +84,18 @@ class ReferencePagesTest {
         Path dockerfile = PACKAGING.resolve("Dockerfile");
         isUpToDate(dockerfile, PORTS.dockerfile(Files.readString(dockerfile)));
         isUpToDate(PACKAGING.resolve("helm/mainstay/templates/_ports.tpl"), PORTS.chartTemplate());
+    }
+
+    @Test
+    void protocolsOfTheAdminApiAreUpToDate() throws IOException {
+        Path file = Path.of("../head/http/src/main/resources/io/mainstay/head/http/openapi.yaml");
+        Matcher values =
+                Pattern.compile("(?s)(\n    Protocol:\n.*?enum: )\\[.*?]")
+                        .matcher(Files.readString(file));
+        assertThat(values.find()).isTrue();
+        List<String> names =
+                Stream.of(ClientProtocol.values()).map(ClientProtocol::externalName).toList();
+        isUpToDate(file, values.replaceFirst("$1" + names));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mainstay.bench.amqp;
 
 import io.mainstay.bench.process.BenchJvmFlags;
+import io.mainstay.bench.process.BenchPorts;
 
 import java.io.IOException;
 import java.net.URI;
@@ -57,32 +58,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
         command.addAll(
                 List.of("-cp", launchConfig.serverClasspath(), "io.mainstay.server.Main", "start"));
         command.addAll(List.of("--data", directory.resolve("data").toString()));
-        for (String listener :
-                List.of(
-                        "http",
-                        "eureka",
-                        "grpc",
-                        "amqp",
-                        "amqps",
-                        "rabbitmq",
-                        "rabbitmq-metrics",
-                        "zookeeper",
-                        "kafka",
-                        "kafka-tls",
-                        "dtm",
-                        "dtm-grpc",
-                        "nacos",
-                        "rocketmq",
-                        "redis",
-                        "redis-sentinel",
-                        "openwire",
-                        "stomp",
-                        "stomp-ws",
-                        "mqtt",
-                        "mqtt-ws",
-                        "seata")) {
-            command.addAll(List.of("-X", listener + ".port=0"));
-        }
+        command.addAll(BenchPorts.anyFreePorts());
         command.addAll(List.of("--ready-file", readyFile.toString()));
         Path log = directory.resolve("node.log");
         Process process =

@@ -2,6 +2,7 @@ package io.mainstay.bench.registry;
 
 import io.mainstay.bench.changes.StandaloneZooKeeperLauncher;
 import io.mainstay.bench.process.BenchJvmFlags;
+import io.mainstay.bench.process.BenchPorts;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,32 +60,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
         command.addAll(1, BenchJvmFlags.forNode(classpath));
         command.addAll(List.of("io.mainstay.server.Main", "start", "--data", data.toString()));
-        for (String listener :
-                List.of(
-                        "http",
-                        "eureka",
-                        "grpc",
-                        "amqp",
-                        "amqps",
-                        "kafka",
-                        "kafka-tls",
-                        "dtm",
-                        "dtm-grpc",
-                        "nacos",
-                        "rocketmq",
-                        "redis",
-                        "redis-sentinel",
-                        "openwire",
-                        "stomp",
-                        "stomp-ws",
-                        "mqtt",
-                        "mqtt-ws",
-                        "rabbitmq",
-                        "rabbitmq-metrics",
-                        "seata",
-                        "zookeeper")) {
-            command.addAll(List.of("-X", listener + ".port=0"));
-        }
+        command.addAll(BenchPorts.anyFreePorts());
         for (String setting : settings) {
             command.addAll(List.of("-X", setting));
         }

@@ -62,36 +62,16 @@ abstract class TeamCommand extends AdminCommand {
             addresses.forEach(
                     (listener, url) -> {
                         String setting =
-                                setting(String.valueOf(listener), URI.create(String.valueOf(url)));
+                                new TeamClientSettings(name, appUser())
+                                        .forListener(
+                                                String.valueOf(listener),
+                                                URI.create(String.valueOf(url)));
                         if (setting != null) {
                             settings.put(String.valueOf(listener), setting);
                         }
                     });
         }
         return settings;
-    }
-
-    private @Nullable String setting(String listener, URI url) {
-        // A wildcard address is no address to connect to.
-        boolean isWildcard = String.valueOf(url.getHost()).matches("0\\.0\\.0\\.0|\\[[0:]+]");
-        String address = (isWildcard ? "HOST" : url.getHost()) + ":" + url.getPort();
-        String user = appUser();
-        String withLogin =
-                url.getScheme() + "://" + AdminClient.encodeSegment(user) + ":PASSWORD@" + address;
-        return switch (listener.replaceFirst("-tls$", "")) {
-            case "eureka" -> withLogin + "/eureka";
-            case "spring-config", "redis" -> withLogin;
-            case "amqp", "amqps" -> withLogin + "/" + name;
-            case "dtm" -> withLogin + "/api/dtmsvr";
-            case "grpc", "dtm-grpc" -> address + " with Basic credentials, or TOKEN as Bearer";
-            case "kafka" -> address + " with SASL PLAIN, user " + user + " and PASSWORD";
-            case "zookeeper" ->
-                    address + " with addAuthInfo(\"digest\", \"" + user + ":PASSWORD\")";
-            case "nacos", "openwire", "stomp", "mqtt" ->
-                    address + " with username " + user + " and PASSWORD";
-            case "seata" -> address + " with seata.access-key=TOKEN and any seata.secret-key";
-            default -> null;
-        };
     }
 
     static TextTable table(Map<String, String> settings) {

@@ -111,7 +111,8 @@ final class HeadManager implements NodeHeads, DataListeners {
                 dataHeads.add(head);
             }
             return Optional.of(head);
-        } catch (PortUnavailableException inUse) {
+        } catch (PortUnavailableException unavailable) {
+            PortUnavailableException inUse = unavailable.withLikelyOwner(factories);
             if (!factory.toleratesPortConflict(headContext.settings())) {
                 throw inUse;
             }

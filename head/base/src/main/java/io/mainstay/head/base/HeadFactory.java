@@ -33,6 +33,11 @@ public interface HeadFactory {
         return ports().getFirst().id();
     }
 
+    /// Names the program that probably uses a default port of the head if that port is taken.
+    default String likelyPortOwner() {
+        return PortUnavailableException.UNKNOWN_OWNER;
+    }
+
     /// Returns when the head's clients need credentials.
     default HeadLogin login() {
         return HeadLogin.WITH_FIRST_USER;

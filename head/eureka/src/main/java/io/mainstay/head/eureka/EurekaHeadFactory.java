@@ -30,6 +30,11 @@ public final class EurekaHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a Eureka server";
+    }
+
+    @Override
     public HeadLogin login() {
         return HeadLogin.WHILE_CLOSED;
     }

@@ -42,6 +42,11 @@ public final class HttpHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "another Mainstay node";
+    }
+
+    @Override
     public HeadLogin login() {
         return HeadLogin.WHILE_CLOSED;
     }

@@ -29,6 +29,11 @@ public final class KafkaHeadFactory implements HeadFactory {
         return List.of(PLAIN, TLS);
     }
 
+    @Override
+    public String likelyPortOwner() {
+        return "a Kafka broker";
+    }
+
     /// `kafka.enabled` applies to both default ports.
     @Override
     public boolean isEnabled(SettingValues values) {

@@ -34,6 +34,11 @@ public final class NacosHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a Nacos server";
+    }
+
+    @Override
     public List<Setting> settings() {
         return Stream.of(NacosNaming.SETTINGS, NacosBridge.SETTINGS).flatMap(List::stream).toList();
     }

@@ -67,6 +67,11 @@ public final class RabbitHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a RabbitMQ broker";
+    }
+
+    @Override
     public HeadLogin login() {
         return HeadLogin.MESSAGING;
     }

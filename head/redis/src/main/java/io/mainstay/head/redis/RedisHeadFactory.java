@@ -55,6 +55,11 @@ public final class RedisHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a Redis server";
+    }
+
+    @Override
     public List<Setting> settings() {
         return List.of(
                 Setting.number(

@@ -71,6 +71,11 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a ZooKeeper server";
+    }
+
+    @Override
     public HeadLogin login() {
         return HeadLogin.WHILE_CLOSED;
     }

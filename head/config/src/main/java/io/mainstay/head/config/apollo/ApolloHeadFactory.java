@@ -37,6 +37,11 @@ public final class ApolloHeadFactory implements HeadFactory {
     }
 
     @Override
+    public String likelyPortOwner() {
+        return "a web application";
+    }
+
+    @Override
     public List<Setting> settings() {
         return List.of(
                 Setting.of(
