@@ -12,7 +12,7 @@ import java.util.Map;
 /// mixin named [#NAME].
 public final class ListOptions {
 
-    static final String NAME = "listing";
+    public static final String NAME = "listing";
 
     /// Moves the cursor to the top and clears the screen.
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";

@@ -18,8 +18,12 @@ public final class UpdateSupport {
     /// @param options names the command's options in the error
     public static void requireAny(String options, @Nullable Object... values) {
         if (Arrays.stream(values).noneMatch(UpdateSupport::isGiven)) {
-            throw new CliException(ExitCode.USAGE, "nothing to update: specify " + options);
+            throw nothingToUpdate(options);
         }
+    }
+
+    public static CliException nothingToUpdate(String options) {
+        return new CliException(ExitCode.USAGE, "nothing to update: specify " + options);
     }
 
     private static boolean isGiven(@Nullable Object value) {
@@ -54,7 +58,7 @@ public final class UpdateSupport {
     /// Returns the map in a field of `current`, without the keys of `--unset` and with the entries
     /// of `set`. Unsetting an absent key is an error, so that a mistyped key is noticed.
     public static Map<Object, Object> mergeEntries(
-            @Nullable Object current, String field, Map<String, ?> set, List<String> unset) {
+            @Nullable Object current, String field, Map<?, ?> set, List<String> unset) {
         Map<Object, Object> merged = new LinkedHashMap<>();
         if (CliJson.member(current, field) instanceof Map<?, ?> entries) {
             merged.putAll(entries);

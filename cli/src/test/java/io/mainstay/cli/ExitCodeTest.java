@@ -154,8 +154,8 @@ class ExitCodeTest {
                     status                               | GET /api/v1/overview
                     registry services                    | GET /api/v1/registry/services?
                     registry instances A/B -n prod       | GET /api/v1/registry/services/A%2FB?namespace=prod
-                    registry show A a:1                  | GET /api/v1/registry/instances/A/a%3A1?
-                    registry cancel A a:1 --yes          | DELETE /api/v1/registry/instances/A/a%3A1?
+                    registry show A a:1                  | GET /api/v1/registry/instances/A/a%3A1
+                    registry cancel A a:1 --yes          | DELETE /api/v1/registry/instances/A/a%3A1
                     registry status A a:1 out_of_service | PUT /api/v1/registry/instances/A/a%3A1/status?&value=OUT_OF_SERVICE
                     registry status A a:1 clear          | DELETE /api/v1/registry/instances/A/a%3A1/status?
                     registry protect                     | GET /api/v1/registry/protection

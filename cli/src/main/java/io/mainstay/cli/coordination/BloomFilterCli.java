@@ -3,6 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.CommandGroup;
 import io.mainstay.cli.Subcommand;
 import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Key;
 import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
@@ -23,12 +24,12 @@ import java.util.List;
 final class BloomFilterCli extends CommandGroup {
 
     private static final Resource FILTER =
-            new Resource(
-                    "Bloom filter",
-                    "/coordination/filters",
-                    Scope.NAMESPACE,
-                    "FILTER",
-                    "Name of the filter.");
+            Resource.keyed(
+                            "Bloom filter {name}",
+                            "/coordination/filters",
+                            Scope.NAMESPACE,
+                            new Key("FILTER", "name", "Name of the filter."))
+                    .foundInList();
 
     @Override
     protected List<Subcommand> subcommands() {
@@ -38,13 +39,14 @@ final class BloomFilterCli extends CommandGroup {
                         "filter list",
                         "filter=name",
                         "keys added=added"),
-                FILTER.show("Shows one Bloom filter.", "filter show products")
-                        .foundInListBy("name"),
+                FILTER.show("Shows one Bloom filter.", "filter show products"),
                 Subcommand.of(AddToBloomFilterCommand.class),
-                Subcommand.of(UpdateBloomFilterCommand.class),
-                FILTER.withKey("NAME", "Name of the filter.")
+                FILTER.immutable(
+                        "Not supported: the size (--expected) of a Bloom filter is fixed, and keys cannot be removed. Add keys with 'mainstay filter add', or delete the filter and create it again.",
+                        "filter add products 4713"),
+                FILTER.withKey(new Key("NAME", "name", "Name of the filter."))
                         .delete("Deletes a Bloom filter.", "filter delete products")
-                        .printing("%s deleted"),
+                        .printing("{name} deleted"),
                 Subcommand.of(QueryBloomFilterCommand.class));
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.CommandGroup;
 import io.mainstay.cli.Subcommand;
 import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Key;
 import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
@@ -25,6 +26,14 @@ final class CacheCli extends CommandGroup {
     private static final Resource CACHE =
             Resource.named("cache", "/coordination/caches", Scope.NAMESPACE, "CACHE");
 
+    private static final Resource ENTRY =
+            Resource.keyed(
+                    "{key}",
+                    "/coordination/caches",
+                    Scope.NAMESPACE,
+                    new Key("CACHE", "cache", "Name of the cache."),
+                    new Key("KEY", "key", "Key of the entry."));
+
     @Override
     protected List<Subcommand> subcommands() {
         return List.of(
@@ -37,6 +46,13 @@ final class CacheCli extends CommandGroup {
                 Subcommand.of(CreateCacheEntryCommand.class),
                 Subcommand.of(UpdateCacheEntryCommand.class),
                 Subcommand.of(SetCacheEntryCommand.class),
-                Subcommand.of(DeleteCacheEntryCommand.class));
+                delete());
+    }
+
+    private static Subcommand delete() {
+        return ENTRY.delete(
+                        "Invalidates a cache entry. The result of a load in progress is not cached either.",
+                        "cache delete products 4711")
+                .printing("{key} deleted");
     }
 }

@@ -1,9 +1,15 @@
 package io.mainstay.cli.document;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.CellFormat;
+import io.mainstay.cli.resource.FieldOption;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay document`
 @Command(
@@ -15,29 +21,61 @@ import picocli.CommandLine.Option;
             "  mainstay document publish orders.yaml --file orders.yaml",
             "  mainstay document clients orders.yaml"
         })
-@Subcommands({
-    ListDocumentsCommand.class,
-    ShowDocumentCommand.class,
-    PublishDocumentCommand.class,
-    CreateDocumentCommand.class,
-    UpdateDocumentCommand.class,
-    EditDocumentCommand.class,
-    DeleteDocumentCommand.class,
-    DocumentHistoryCommand.class,
-    DiffDocumentCommand.class,
-    RollbackDocumentCommand.class,
-    PromoteGrayCommand.class,
-    EndGrayCommand.class,
-    DocumentClientsCommand.class,
-    DocumentNamespacesCommand.class,
-    ExportDocumentsCommand.class,
-    ImportDocumentsCommand.class,
-    ImportNacosCommand.class
-})
-public final class DocumentCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class DocumentCli extends CommandGroup {
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                list(),
+                Subcommand.of(ShowDocumentCommand.class),
+                Subcommand.of(PublishDocumentCommand.class),
+                Subcommand.of(CreateDocumentCommand.class),
+                Subcommand.of(UpdateDocumentCommand.class),
+                Subcommand.of(EditDocumentCommand.class),
+                Subcommand.of(DeleteDocumentCommand.class),
+                Subcommand.of(DocumentHistoryCommand.class),
+                Subcommand.of(DiffDocumentCommand.class),
+                Subcommand.of(RollbackDocumentCommand.class),
+                Subcommand.of(PromoteGrayCommand.class),
+                Subcommand.of(EndGrayCommand.class),
+                Subcommand.of(DocumentClientsCommand.class),
+                namespaces(),
+                Subcommand.of(ExportDocumentsCommand.class),
+                Subcommand.of(ImportDocumentsCommand.class),
+                Subcommand.of(ImportNacosCommand.class));
+    }
+
+    private static Subcommand list() {
+        return Resource.at("/documents", Scope.NAMESPACE)
+                .list(
+                        "Lists the documents of a namespace.",
+                        "document list --group SEATA_GROUP",
+                        "group",
+                        "name",
+                        "type",
+                        "bytes",
+                        "revision",
+                        "gray=grayVersions",
+                        "changed=timeMs")
+                .formatting("timeMs", CellFormat.TIME)
+                .query(
+                        FieldOption.optional(
+                                        "--group",
+                                        "GROUP",
+                                        "group",
+                                        String.class,
+                                        "Lists only this group.")
+                                .withDefault(""));
+    }
+
+    private static Subcommand namespaces() {
+        return Resource.at("/document-namespaces", Scope.CLUSTER)
+                .list(
+                        "Lists the namespaces that have documents, with their titles from Nacos.",
+                        "document namespaces",
+                        "namespace",
+                        "title",
+                        "documents")
+                .named("namespaces");
+    }
 }

@@ -2,6 +2,7 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.CommandGroup;
 import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.CellFormat;
 import io.mainstay.cli.resource.Resource;
 import io.mainstay.cli.resource.Resource.Scope;
 
@@ -27,12 +28,38 @@ public final class ConsumerGroupCli extends CommandGroup {
     @Override
     protected List<Subcommand> subcommands() {
         return List.of(
-                Subcommand.of(ListConsumerGroupsCommand.class),
-                Subcommand.of(ShowConsumerGroupCommand.class),
+                list(),
+                show(),
                 GROUP.delete(
                                 "Deletes a consumer group with its committed offsets. Exit code 6 if it has active members.",
                                 "group delete billing --yes")
-                        .confirming("This deletes consumer group %s with its committed offsets."),
+                        .confirming(
+                                "This deletes consumer group {name} with its committed offsets."),
                 Subcommand.of(ResetGroupOffsetsCommand.class));
+    }
+
+    private static Subcommand list() {
+        return GROUP.list(
+                        "Lists the consumer groups with their lag, in records and in seconds.",
+                        "group list",
+                        "group=name",
+                        "state",
+                        "protocol",
+                        "members",
+                        "lag",
+                        "lag-seconds=lagMs")
+                .formatting("members", CellFormat.COUNT)
+                .formatting("lag", CellFormat.COUNT)
+                .formatting("lagMs", CellFormat.SECONDS);
+    }
+
+    private static Subcommand show() {
+        return GROUP.show(
+                        "Shows the committed offset, end offset and lag of a consumer group for each partition.",
+                        "group show billing --watch")
+                .rowsOf("positions")
+                .columns("topic", "partition", "offset", "end", "lag", "lag-seconds=lagMs")
+                .formatting("lagMs", CellFormat.SECONDS)
+                .withListOptions();
     }
 }

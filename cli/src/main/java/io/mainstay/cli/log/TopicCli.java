@@ -33,7 +33,7 @@ public final class TopicCli extends CommandGroup {
                         "bytes",
                         "factor=replicationFactor",
                         "unavailable=unavailablePartitions"),
-                Subcommand.of(ShowTopicCommand.class),
+                show(),
                 Subcommand.of(PeekTopicCommand.class),
                 Subcommand.of(ProduceRecordsCommand.class),
                 Subcommand.of(ConsumeRecordsCommand.class),
@@ -41,6 +41,21 @@ public final class TopicCli extends CommandGroup {
                 Subcommand.of(CreateTopicCommand.class),
                 Subcommand.of(UpdateTopicCommand.class),
                 TOPIC.delete("Deletes a topic with all its records.", "topic delete orders --yes")
-                        .confirming("This deletes topic %s with all its records."));
+                        .confirming("This deletes topic {name} with all its records."));
+    }
+
+    private static Subcommand show() {
+        return TOPIC.show(
+                        "Shows the partitions of a topic with their offsets, leaders and replicas. With -o json, also its configuration.",
+                        "topic show orders")
+                .rowsOf("partitions")
+                .columns(
+                        "partition",
+                        "start",
+                        "end",
+                        "bytes",
+                        "leader",
+                        "replicas",
+                        "in sync=inSyncReplicas");
     }
 }

@@ -19,7 +19,8 @@ import java.util.List;
 public final class VhostCli extends CommandGroup {
 
     private static final Resource VHOST =
-            Resource.named("virtual host", "/messaging/vhosts", Scope.ALL_VHOSTS, "VHOST");
+            Resource.named("virtual host", "/messaging/vhosts", Scope.ALL_VHOSTS, "VHOST")
+                    .foundInList();
 
     @Override
     protected List<Subcommand> subcommands() {
@@ -31,14 +32,14 @@ public final class VhostCli extends CommandGroup {
                         "description",
                         "queues",
                         "exchanges"),
-                VHOST.show("Shows one virtual host.", "vhost show orders").foundInListBy("name"),
+                VHOST.show("Shows one virtual host.", "vhost show orders"),
                 Subcommand.of(CreateVhostCommand.class),
                 Subcommand.of(UpdateVhostCommand.class),
                 VHOST.delete(
                                 "Deletes a virtual host with everything in it.",
                                 "vhost delete orders --yes")
                         .confirming(
-                                "This deletes virtual host %s with all its queues and messages."),
+                                "This deletes virtual host {name} with all its queues and messages."),
                 Subcommand.of(VhostLimitCli.class));
     }
 }

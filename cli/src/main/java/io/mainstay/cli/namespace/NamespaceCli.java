@@ -28,10 +28,15 @@ public final class NamespaceCli extends CommandGroup {
     @Override
     protected List<Subcommand> subcommands() {
         return List.of(
-                Subcommand.of(ListNamespacesCommand.class),
+                NAMESPACE.list(
+                        "Lists the namespaces with their quotas, and the users whose home they are.",
+                        "namespace list",
+                        "namespace=name",
+                        "users",
+                        "quotas"),
                 Subcommand.of(ShowNamespaceCommand.class),
-                Subcommand.of(CreateNamespaceCommand.class),
-                Subcommand.of(UpdateNamespaceCommand.class),
+                create(),
+                update(),
                 NAMESPACE.delete(
                         "Deletes a namespace that has no data and is no user's home.",
                         "namespace delete shop"));
@@ -39,5 +44,23 @@ public final class NamespaceCli extends CommandGroup {
 
     static String path(String name) {
         return "/namespaces/" + AdminClient.encodeSegment(name);
+    }
+
+    private static Subcommand create() {
+        return NAMESPACE
+                .create(
+                        "Creates a namespace. 'mainstay team create' also adds a virtual host and a user.",
+                        "namespace create shop --quota topics=50",
+                        List.of(QuotaOptions.FIELD))
+                .printing("created namespace {name}");
+    }
+
+    private static Subcommand update() {
+        return NAMESPACE
+                .putIfPresent(
+                        "Changes quotas of a namespace. Omitted quotas are kept, and a lower quota deletes nothing.",
+                        "namespace update shop --quota partitions=200 --quota jobs=none",
+                        List.of(QuotaOptions.FIELD))
+                .printing("updated namespace {name}");
     }
 }

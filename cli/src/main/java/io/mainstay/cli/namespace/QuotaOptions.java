@@ -2,6 +2,7 @@ package io.mainstay.cli.namespace;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.resource.FieldOption;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +14,14 @@ import java.util.Map;
 /// The `--quota` option.
 final class QuotaOptions {
 
-    @Option(
-            names = "--quota",
-            paramLabel = "KIND=LIMIT",
-            description =
-                    "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents or redis-bytes; may be repeated. The limit 'none' removes a quota.")
+    private static final String HELP =
+            "Limits topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes, documents or redis-bytes; may be repeated. The limit 'none' removes a quota.";
+
+    /// The same option for declared verbs.
+    static final FieldOption FIELD =
+            FieldOption.entries("--quota", "KIND=LIMIT", "quotas", QuotaOptions::parseLimits, HELP);
+
+    @Option(names = "--quota", paramLabel = "KIND=LIMIT", description = HELP)
     private Map<String, String> quotas = new LinkedHashMap<>();
 
     boolean isEmpty() {
@@ -26,9 +30,13 @@ final class QuotaOptions {
 
     /// Returns the body of the request that sets these quotas.
     Map<String, Object> body() {
+        return Map.of("quotas", parseLimits(quotas));
+    }
+
+    private static Object parseLimits(Map<String, String> quotas) {
         Map<String, @Nullable Object> limits = new LinkedHashMap<>();
         quotas.forEach((kind, limit) -> limits.put(kind, parse(kind, limit)));
-        return Map.of("quotas", limits);
+        return limits;
     }
 
     private static @Nullable Long parse(String kind, String limit) {

@@ -6,27 +6,27 @@ import io.mainstay.cli.ExitCode;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/// `delete`: deletes one resource. In its texts, `%s` stands for the resource's name.
+/// `delete`: deletes one resource.
 public final class DeleteVerb extends ResourceVerb {
 
-    private record Flag(String option, String parameter, String description) {}
+    private static final FieldOption YES =
+            FieldOption.flag("--yes", "--yes", "Skips the confirmation prompt.");
 
-    private final List<Flag> flags = new ArrayList<>();
-    private final Map<String, OptionSpec> optionsByParameter = new LinkedHashMap<>();
+    /// Describes the response of a successful request.
+    public interface Summary {
+        String of(@Nullable Object response);
+    }
+
     private String warning = "";
     private String message;
-    private @Nullable OptionSpec yes;
+    private @Nullable Summary summary;
 
     DeleteVerb(Resource resource, String description, String example) {
         super(resource, "delete", description, example);
-        message = "deleted " + resource.noun() + " %s";
+        message = "deleted " + resource.subject();
     }
 
     /// Requires a confirmation, or `--yes`.
@@ -41,46 +41,38 @@ public final class DeleteVerb extends ResourceVerb {
         return this;
     }
 
+    /// Derives the message of success from the response.
+    public DeleteVerb printing(Summary newSummary) {
+        summary = newSummary;
+        return this;
+    }
+
     /// Adds an option that sets a boolean query parameter.
-    public DeleteVerb flag(String option, String parameter, String description) {
-        flags.add(new Flag(option, parameter, description));
+    public DeleteVerb flag(String option, String parameter, String help) {
+        query(FieldOption.flag(option, parameter, help));
         return this;
     }
 
     @Override
     public List<String> apiNames() {
-        List<String> names = new ArrayList<>(List.of(itemRoute("delete")));
-        flags.forEach(flag -> names.add(itemRoute("delete") + " query " + flag.parameter));
-        return names;
+        return routeNames(itemRoute("delete"));
     }
 
     @Override
     void declare(CommandSpec spec) {
-        declareKey(spec);
-        for (Flag flag : flags) {
-            OptionSpec option = flag(flag.option, flag.description);
-            optionsByParameter.put(flag.parameter, option);
-            spec.addOption(option);
-        }
+        declareKeys(spec);
         if (!warning.isEmpty()) {
-            yes = flag("--yes", "Skips the confirmation prompt.");
-            spec.addOption(yes);
+            declareField(spec, YES);
         }
     }
 
     @Override
     protected int run(AdminClient client) {
-        if (yes != null) {
-            confirm(yes.<Boolean>getValue(), warning.formatted(key()));
+        if (!warning.isEmpty()) {
+            confirm(Boolean.TRUE.equals(valueOf(YES)), expand(warning));
         }
-        StringBuilder path = new StringBuilder(itemPath());
-        optionsByParameter.forEach(
-                (parameter, option) ->
-                        path.append(path.indexOf("?") < 0 ? '?' : '&')
-                                .append(parameter)
-                                .append('=')
-                                .append(option.<Boolean>getValue()));
-        printResult(client.delete(path.toString()), message.formatted(key()));
+        Object response = client.delete(itemPath());
+        printResult(response, summary == null ? expand(message) : summary.of(response));
         return ExitCode.OK;
     }
 }

@@ -3,42 +3,48 @@ package io.mainstay.cli.resource;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /// `list`: prints a table with one row for each resource.
 public final class ListVerb extends ResourceVerb {
 
-    @Mixin private ListOptions listing = new ListOptions();
-
-    private final List<String> titles = new ArrayList<>();
-    private final List<String> fields = new ArrayList<>();
+    private final TableColumns columns;
+    private boolean hasListOptions = true;
 
     ListVerb(Resource resource, String description, String example, List<String> columns) {
         super(resource, "list", description, example);
-        for (String column : columns) {
-            int equals = column.indexOf('=');
-            titles.add(equals < 0 ? column : column.substring(0, equals));
-            fields.add(column.substring(equals + 1));
-        }
+        this.columns = new TableColumns(columns);
+    }
+
+    public ListVerb formatting(String field, CellFormat format) {
+        columns.setFormat(field, format);
+        return this;
+    }
+
+    /// Omits `--limit`, `--watch` and `--every`.
+    public ListVerb withoutListOptions() {
+        hasListOptions = false;
+        return this;
     }
 
     @Override
     public List<String> apiNames() {
-        return fields.stream().map(field -> listRoute() + " response .items." + field).toList();
+        List<String> names = routeNames(listRoute());
+        columns.fields().forEach(field -> names.add(listRoute() + " response .items." + field));
+        return names;
     }
 
     @Override
     void declare(CommandSpec spec) {
-        // It has only the options of every list.
+        if (hasListOptions) {
+            declareListOptions(spec);
+        }
     }
 
     @Override
@@ -50,14 +56,6 @@ public final class ListVerb extends ResourceVerb {
 
     /// Formats the items of a response.
     public TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable(titles.toArray(new String[0]));
-        for (Object item : CliJson.list(response, "items")) {
-            @Nullable Object[] cells = new Object[fields.size()];
-            for (int i = 0; i < cells.length; i++) {
-                cells[i] = CliJson.member(item, fields.get(i));
-            }
-            table.row(cells);
-        }
-        return table;
+        return columns.table(CliJson.list(response, "items"));
     }
 }

@@ -1,122 +1,111 @@
 package io.mainstay.cli.resource;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.CliException;
 import io.mainstay.cli.ConditionalWriter;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.TextTable;
 import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// `create` or `update` of a resource whose GET returns what its PUT accepts. Neither overwrites a concurrent change.
+/// A verb whose request body consists of its arguments alone.
 public final class WriteVerb extends ResourceVerb {
 
-    private final boolean isCreate;
+    enum Mode {
+        IF_ABSENT,
+        IF_PRESENT,
+        PUT,
+        POST
+    }
+
+    private final Mode mode;
     private final List<FieldOption> fields;
-    private final Map<String, OptionSpec> optionsByField = new LinkedHashMap<>();
+    private String message;
     private @Nullable CommandSpec declared;
-    private @Nullable OptionSpec unset;
 
     WriteVerb(
             Resource resource,
-            boolean isCreate,
+            Mode mode,
             String description,
             String example,
             List<FieldOption> fields) {
-        super(resource, isCreate ? "create" : "update", description, example);
-        this.isCreate = isCreate;
+        super(resource, mode == Mode.IF_PRESENT ? "update" : "create", description, example);
+        this.mode = mode;
         this.fields = fields;
+        message = resource.subject() + (mode == Mode.IF_PRESENT ? " updated" : " created");
+    }
+
+    /// Replaces the message of success.
+    public WriteVerb printing(String newMessage) {
+        message = newMessage;
+        return this;
     }
 
     @Override
     public List<String> apiNames() {
-        List<String> names = new ArrayList<>(List.of(itemRoute("get"), itemRoute("put")));
-        fields.forEach(each -> names.add(itemRoute("put") + " request ." + each.field()));
+        String route = itemRoute(mode == Mode.POST ? "post" : "put");
+        List<String> names = routeNames(route);
+        fields.forEach(each -> names.add(route + " request ." + each.field().split("\\.", 2)[0]));
         return names;
     }
 
     @Override
     void declare(CommandSpec spec) {
         declared = spec;
-        declareKey(spec);
+        declareKeys(spec);
         for (FieldOption field : fields) {
-            OptionSpec option = field.toSpec(isCreate);
-            optionsByField.put(field.field(), option);
-            spec.addOption(option);
-        }
-        if (!isCreate) {
-            unset =
-                    OptionSpec.builder("--unset")
-                            .paramLabel("OPTION")
-                            .type(List.class)
-                            .description(
-                                    "Clears the value of an option, named without dashes; may be repeated.")
-                            .build();
-            spec.addOption(unset);
+            declareField(spec, field);
         }
     }
 
     @Override
     protected int run(AdminClient client) {
-        Map<Object, @Nullable Object> given = new LinkedHashMap<>();
-        optionsByField.forEach(
-                (field, option) -> {
-                    if (isOnCommandLine(option.longestName())) {
-                        given.put(field, option.getValue());
+        Object body = body();
+        Object response =
+                switch (mode) {
+                    case IF_ABSENT -> create(client, body);
+                    case IF_PRESENT -> {
+                        requireAny(fields);
+                        yield ConditionalWriter.inAnyVersion(client, itemPath(), () -> find(client))
+                                .update(_ -> body);
                     }
-                });
-        if (unset != null && isOnCommandLine("--unset")) {
-            unset.<List<String>>getValue()
-                    .forEach(name -> given.put(fieldToUnset("--" + name), null));
-        }
-        ConditionalWriter writer = ConditionalWriter.of(client, itemPath());
-        String subject = resource.noun() + " " + key();
-        if (isCreate) {
-            printResult(writer.create(given, subject, updateCommand()), subject + " created");
-        } else {
-            UpdateSupport.requireAny(
-                    String.join(" or ", fields.stream().map(FieldOption::name).toList()), given);
-            printResult(writer.update(current -> merge(current, given)), subject + " updated");
-        }
+                    case PUT -> client.put(itemPath(), body);
+                    case POST -> client.post(itemPath(), body);
+                };
+        printResult(response, expand(message));
         return ExitCode.OK;
     }
 
-    private String fieldToUnset(String option) {
-        return fields.stream()
-                .filter(
-                        field ->
-                                field.name().equals(option)
-                                        && !field.isRequired()
-                                        && !isOnCommandLine(option))
-                .map(FieldOption::field)
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new CliException(
-                                        ExitCode.USAGE,
-                                        "cannot unset "
-                                                + TextTable.text(option)
-                                                + ": it is unknown, required or also set"));
+    private Map<String, Object> body() {
+        Map<String, Object> body = new LinkedHashMap<>();
+        for (FieldOption option : fields) {
+            Object value = valueOf(option);
+            if (value == null) {
+                continue;
+            }
+            String[] path = option.field().split("\\.", 2);
+            if (path.length > 1) {
+                value =
+                        UpdateSupport.mergeEntries(
+                                body, path[0], Map.of(path[1], value), List.of());
+            }
+            body.put(path[0], value);
+        }
+        return body;
     }
 
-    /// Keeps every other field, also those that only a newer node knows.
-    private static Object merge(@Nullable Object current, Map<Object, @Nullable Object> given) {
-        Map<Object, @Nullable Object> merged = new LinkedHashMap<>();
-        if (current instanceof Map<?, ?> fields) {
-            merged.putAll(fields);
-        }
-        merged.putAll(given);
-        return merged;
+    private @Nullable Object create(AdminClient client, Object body) {
+        String subject = expand(resource.subject());
+        // A release that only lists the resource ignores the condition, so the writer reads first.
+        return resource.isFoundInList()
+                ? writer(client).create(body, subject, updateCommand())
+                : client.create(itemPath(), body, subject, updateCommand());
     }
 
     private String updateCommand() {

@@ -1,9 +1,14 @@
 package io.mainstay.cli.rocketmq;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.ListVerb;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay rocketmq`
 @Command(
@@ -12,25 +17,48 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay rocketmq groups", "  mainstay rocketmq dead-letters billing"})
-@Subcommands({
-    ListRocketMqGroupsCommand.class,
-    ShowProgressCommand.class,
-    ListRocketMqTopicsCommand.class,
-    ListRetriesCommand.class,
-    ListDeadLettersCommand.class,
-    ResendDeadLettersCommand.class,
-    DiscardDeadLettersCommand.class,
-    ListPendingMessagesCommand.class,
-    ResolvePendingMessageCommand.class,
-    FindMessagesCommand.class,
-    TraceMessageCommand.class,
-    ImportMetadataCommand.class
-})
-public final class RocketMqCli {
+public final class RocketMqCli extends CommandGroup {
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                groups().named("groups"),
+                Subcommand.of(ShowProgressCommand.class),
+                topics(),
+                Subcommand.of(ListRetriesCommand.class),
+                Subcommand.of(ListDeadLettersCommand.class),
+                Subcommand.of(ResendDeadLettersCommand.class),
+                Subcommand.of(DiscardDeadLettersCommand.class),
+                Subcommand.of(ListPendingMessagesCommand.class),
+                Subcommand.of(ResolvePendingMessageCommand.class),
+                Subcommand.of(FindMessagesCommand.class),
+                Subcommand.of(TraceMessageCommand.class),
+                Subcommand.of(ImportMetadataCommand.class));
+    }
+
+    static ListVerb groups() {
+        return Resource.at("/rocketmq/groups", Scope.NAMESPACE)
+                .list(
+                        "Lists the consumer groups with their lag, retries and dead letters.",
+                        "rocketmq groups",
+                        "name",
+                        "members",
+                        "lag",
+                        "retries",
+                        "dead-letters=deadLetters",
+                        "conflicts");
+    }
+
+    private static Subcommand topics() {
+        return Resource.at("/rocketmq/topics", Scope.NAMESPACE)
+                .list(
+                        "Lists the topics with their numbers of delayed and half messages.",
+                        "rocketmq topics",
+                        "name",
+                        "queues",
+                        "delayed",
+                        "half",
+                        "unresolved")
+                .named("topics");
+    }
 }

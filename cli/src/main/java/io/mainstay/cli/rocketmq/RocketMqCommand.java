@@ -59,10 +59,6 @@ abstract class RocketMqCommand extends AdminCommand {
                 : value;
     }
 
-    static TextTable groupTable(List<?> groups) {
-        return table(groups, "name", "members", "lag", "retries", "deadLetters", "conflicts");
-    }
-
     static TextTable messageTable(List<?> messages, String... moreFields) {
         return table(
                 messages,

@@ -25,7 +25,11 @@ final class ShowProgressCommand extends RocketMqCommand {
         Object response = client.get(groupPath(group));
         show(
                 response,
-                () -> groupTable(Collections.singletonList(CliJson.member(response, "summary"))));
+                () ->
+                        RocketMqCli.groups()
+                                .table(
+                                        Collections.singletonList(
+                                                CliJson.member(response, "summary"))));
         printSection(
                 table(CliJson.list(response, "queues"), "topic", "queue", "offset", "end", "lag"));
         printSection(

@@ -3,6 +3,7 @@ package io.mainstay.cli.user;
 import io.mainstay.cli.CommandGroup;
 import io.mainstay.cli.Subcommand;
 import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Key;
 import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
@@ -20,12 +21,15 @@ import java.util.List;
 final class AccessKeyCli extends CommandGroup {
 
     private static final Resource KEY =
-            new Resource(
-                    "access key",
-                    "/access-keys",
-                    Scope.CLUSTER,
-                    "KEY",
-                    "The access key, which clients send as their name.");
+            Resource.keyed(
+                            "access key {id}",
+                            "/access-keys",
+                            Scope.CLUSTER,
+                            new Key(
+                                    "KEY",
+                                    "id",
+                                    "The access key, which clients send as their name."))
+                    .foundInList();
 
     @Override
     protected List<Subcommand> subcommands() {
@@ -36,15 +40,14 @@ final class AccessKeyCli extends CommandGroup {
                         "key=id",
                         "user"),
                 KEY.show(
-                                "Shows the user of an access key, and when its secret was set.",
-                                "user key show orders-key --user root")
-                        .foundInListBy("id"),
+                        "Shows the user of an access key, and when its secret was set.",
+                        "user key show orders-key --user root"),
                 Subcommand.of(CreateAccessKeyCommand.class),
                 Subcommand.of(UpdateAccessKeyCommand.class),
                 KEY.delete(
                                 "Revokes an access key. Clients that use it are rejected from then on.",
                                 "user key delete orders-key --yes --user root")
-                        .confirming("This removes access key %s.")
-                        .printing("removed access key %s"));
+                        .confirming("This removes access key {id}.")
+                        .printing("removed access key {id}"));
     }
 }
