@@ -78,19 +78,20 @@ final class ConsoleSessionCalls {
         request.respond(200, toJson(principal, signedIn));
     }
 
+    private record SignInBody(String user, String password) {}
+
     private void signIn(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    String user = body.requiredString("user");
-                    String password = body.requiredString("password");
-                    body.rejectUnknownFields();
-                    HttpAuthGate.login(users, request.http())
-                            .authenticate(
-                                    new AuthCredentials.Basic(user, password),
-                                    request.onLoop(
-                                            result -> onPasswordChecked(request, user, result)));
-                });
+                SignInBody.class,
+                body ->
+                        HttpAuthGate.login(users, request.http())
+                                .authenticate(
+                                        new AuthCredentials.Basic(body.user(), body.password()),
+                                        request.onLoop(
+                                                result ->
+                                                        onPasswordChecked(
+                                                                request, body.user(), result))));
     }
 
     private void onPasswordChecked(AdminRequest request, String name, AuthResult result) {

@@ -115,16 +115,23 @@ final class AccessCalls {
                         });
     }
 
+    private record AccessBody(
+            @Nullable List<String> close,
+            @Nullable List<String> open,
+            @Nullable List<String> networks,
+            @Nullable String role,
+            @Nullable String namespace) {}
+
     private void update(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
+                AccessBody.class,
                 body -> {
-                    List<String> close = body.stringList("close");
-                    List<String> open = body.stringList("open");
-                    List<String> networks = body.stringList("networks");
-                    String role = body.string("role");
-                    String namespace = body.string("namespace");
-                    body.rejectUnknownFields();
+                    List<String> close = body.close();
+                    List<String> open = body.open();
+                    List<String> networks = body.networks();
+                    String role = body.role();
+                    String namespace = body.namespace();
                     if ((role != null || namespace != null) && (open == null || networks == null)) {
                         throw new BadRequestException(
                                 "body",

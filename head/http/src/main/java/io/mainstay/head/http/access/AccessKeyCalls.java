@@ -8,10 +8,11 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ChangedJson;
-import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -41,7 +42,11 @@ record AccessKeyCalls(AccessControl access, AccessKeys keys) {
                         KEY,
                         AdminPermission.ADMINISTER,
                         ResponseType.of(ChangedAccessKeyJson.class),
-                        request -> request.readBody(BODY_BYTES, body -> put(request, body))),
+                        request ->
+                                request.readBody(
+                                        BODY_BYTES,
+                                        AccessKeyBody.class,
+                                        body -> put(request, body))),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         KEY,
@@ -70,23 +75,24 @@ record AccessKeyCalls(AccessControl access, AccessKeys keys) {
         }
     }
 
-    private void put(AdminRequest request, JsonRequestBody body) throws BadRequestException {
+    private record AccessKeyBody(String user, @Nullable String secret) {}
+
+    private void put(AdminRequest request, AccessKeyBody body) throws BadRequestException {
         String id = request.pathParam(0);
-        String user = body.requiredString("user");
-        String requested = body.string("secret");
-        body.rejectUnknownFields();
+        String requested = body.secret();
         String secret = requested == null ? access.newToken() : requested;
         String generated = requested == null ? secret : null;
         keys.putIf(
                 request.condition(),
                 id,
-                user,
+                body.user(),
                 secret,
                 UserChangeResponses.responder(
                         request,
-                        "access key " + id + " of " + user,
+                        "access key " + id + " of " + body.user(),
                         200,
-                        revision -> new ChangedAccessKeyJson(id, user, generated, revision)));
+                        revision ->
+                                new ChangedAccessKeyJson(id, body.user(), generated, revision)));
     }
 
     private void remove(AdminRequest request) {

@@ -14,6 +14,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.HttpAuthGate;
 import io.vertx.core.http.HttpMethod;
@@ -139,8 +140,8 @@ final class CredentialCalls {
         String label = request.pathParam(1);
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    body.rejectUnknownFields();
+                EmptyJson.class,
+                _ -> {
                     String token = access.newToken();
                     access.when(request.condition())
                             .putToken(

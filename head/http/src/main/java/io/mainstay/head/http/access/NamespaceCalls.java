@@ -26,6 +26,7 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -150,16 +151,18 @@ final class NamespaceCalls {
                 name, users == null ? null : users.getOrDefault(name, List.of()), quotas, counts);
     }
 
+    private record NamespaceBody(ObjectNode quotas) {}
+
     private void put(AdminRequest request) {
         String name = request.pathParam(0);
         request.readBody(
                 BODY_BYTES,
+                NamespaceBody.class,
                 body -> {
                     Map<Quota, Long> quotas = new EnumMap<>(Quota.class);
-                    for (Map.Entry<String, JsonNode> quota : body.object("quotas").properties()) {
+                    for (Map.Entry<String, JsonNode> quota : body.quotas().properties()) {
                         quotas.put(parseKind(quota.getKey()), parseLimit(quota));
                     }
-                    body.rejectUnknownFields();
                     access.when(request.condition())
                             .putNamespace(
                                     name,

@@ -98,15 +98,21 @@ final class UserCalls {
         }
     }
 
+    private record UserBody(
+            @Nullable String role,
+            @Nullable String password,
+            @Nullable List<String> namespaces,
+            @Nullable String home) {}
+
     private void put(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
+                UserBody.class,
                 body -> {
-                    Role role = parseRole(body.string("role"));
-                    String password = body.string("password");
-                    List<String> namespaces = body.stringList("namespaces");
-                    String home = body.string("home");
-                    body.rejectUnknownFields();
+                    Role role = parseRole(body.role());
+                    String password = body.password();
+                    List<String> namespaces = body.namespaces();
+                    String home = body.home();
                     UserInfo existing = access.user(request.pathParam(0)).orElse(null);
                     // The local view selects the command and supplies omitted fields, so the
                     // condition must hold for it too.

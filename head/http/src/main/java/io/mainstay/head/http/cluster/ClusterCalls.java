@@ -18,7 +18,9 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -208,35 +210,38 @@ final class ClusterCalls {
                                                 : status.replace(request.pathParam(0), loseData)));
     }
 
+    private record RebalanceBody(
+            @Range(min = 1, max = MAX_SAMPLE_SECONDS) @Default(number = DEFAULT_SAMPLE_SECONDS)
+                    int seconds,
+            boolean byTurns,
+            boolean dryRun) {}
+
     private void rebalance(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    int seconds =
-                            body.intValue("seconds", 1, MAX_SAMPLE_SECONDS, DEFAULT_SAMPLE_SECONDS);
-                    boolean byTurns = body.booleanValue("byTurns", false);
-                    boolean dryRun = body.booleanValue("dryRun", false);
-                    body.rejectUnknownFields();
-                    withCluster(
-                            request,
-                            status -> {
-                                if (dryRun) {
-                                    respond(
-                                            request,
-                                            status.rebalance(
-                                                    Duration.ofSeconds(seconds), byTurns, true));
-                                } else {
-                                    respondAudited(
-                                            request,
-                                            "rebalance of raft group leaders",
-                                            () ->
-                                                    status.rebalance(
-                                                            Duration.ofSeconds(seconds),
-                                                            byTurns,
-                                                            false));
-                                }
-                            });
-                });
+                RebalanceBody.class,
+                body ->
+                        withCluster(
+                                request,
+                                status -> {
+                                    if (body.dryRun()) {
+                                        respond(
+                                                request,
+                                                status.rebalance(
+                                                        Duration.ofSeconds(body.seconds()),
+                                                        body.byTurns(),
+                                                        true));
+                                    } else {
+                                        respondAudited(
+                                                request,
+                                                "rebalance of raft group leaders",
+                                                () ->
+                                                        status.rebalance(
+                                                                Duration.ofSeconds(body.seconds()),
+                                                                body.byTurns(),
+                                                                false));
+                                    }
+                                }));
     }
 
     private void showReplicaPlan(AdminRequest request) throws BadRequestException {
@@ -245,24 +250,26 @@ final class ClusterCalls {
         withCluster(request, status -> respond(request, status.planReplicaMove(from, to)));
     }
 
+    private record MoveReplicasBody(
+            @Default(text = "") String from, @Default(text = "") String to) {}
+
     private void moveReplicas(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    String from = body.string("from", "");
-                    String to = body.string("to", "");
-                    body.rejectUnknownFields();
-                    withCluster(
-                            request,
-                            status ->
-                                    respondAudited(
-                                            request,
-                                            "move of data replicas from node "
-                                                    + from
-                                                    + " to node "
-                                                    + to,
-                                            () -> status.moveReplicas(from, to)));
-                });
+                MoveReplicasBody.class,
+                body ->
+                        withCluster(
+                                request,
+                                status ->
+                                        respondAudited(
+                                                request,
+                                                "move of data replicas from node "
+                                                        + body.from()
+                                                        + " to node "
+                                                        + body.to(),
+                                                () ->
+                                                        status.moveReplicas(
+                                                                body.from(), body.to()))));
     }
 
     private void keepReplicas(AdminRequest request) {
@@ -275,37 +282,37 @@ final class ClusterCalls {
                                 () -> status.cancelReplicaMove(request.pathParam(0))));
     }
 
+    private record FinalizeBody(boolean dryRun) {}
+
     private void finalizeUpgrade(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    boolean dryRun = body.booleanValue("dryRun", false);
-                    body.rejectUnknownFields();
-                    withCluster(
-                            request,
-                            status -> {
-                                if (dryRun) {
-                                    respond(
-                                            request,
-                                            status.finalizeUpgrade(true)
-                                                    .thenApply(
-                                                            plan ->
-                                                                    withUserWarning(
-                                                                            request, plan)));
-                                } else {
-                                    respondAudited(
-                                            request,
-                                            "finalization of the upgrade",
-                                            () ->
-                                                    status.finalizeUpgrade(false)
-                                                            .thenApply(
-                                                                    done ->
-                                                                            withUserWarning(
-                                                                                    request,
-                                                                                    done)));
-                                }
-                            });
-                });
+                FinalizeBody.class,
+                body ->
+                        withCluster(
+                                request,
+                                status -> {
+                                    if (body.dryRun()) {
+                                        respond(
+                                                request,
+                                                status.finalizeUpgrade(true)
+                                                        .thenApply(
+                                                                plan ->
+                                                                        withUserWarning(
+                                                                                request, plan)));
+                                    } else {
+                                        respondAudited(
+                                                request,
+                                                "finalization of the upgrade",
+                                                () ->
+                                                        status.finalizeUpgrade(false)
+                                                                .thenApply(
+                                                                        done ->
+                                                                                withUserWarning(
+                                                                                        request,
+                                                                                        done)));
+                                    }
+                                }));
     }
 
     private static UpgradeJson withUserWarning(AdminRequest request, UpgradeJson upgrade) {
@@ -343,20 +350,20 @@ final class ClusterCalls {
                                 () -> status.remove(request.pathParam(0), loseData, evacuate)));
     }
 
+    private record InviteBody(@Default(text = "") String address) {}
+
     private void invite(AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    String address = body.string("address", "");
-                    body.rejectUnknownFields();
-                    withCluster(
-                            request,
-                            status ->
-                                    respondAudited(
-                                            request,
-                                            "invitation of a node at " + address,
-                                            () -> status.invite(address)));
-                });
+                InviteBody.class,
+                body ->
+                        withCluster(
+                                request,
+                                status ->
+                                        respondAudited(
+                                                request,
+                                                "invitation of a node at " + body.address(),
+                                                () -> status.invite(body.address()))));
     }
 
     private void withCluster(AdminRequest request, Consumer<ClusterAdmin> action) {

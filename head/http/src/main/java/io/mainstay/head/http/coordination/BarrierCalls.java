@@ -4,6 +4,8 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.Default;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -35,23 +37,28 @@ final class BarrierCalls {
                                         request, coordination, BARRIER_PREFIX, "holder")));
     }
 
+    private record BarrierBody(
+            String session,
+            @Default(text = "-") String holder,
+            @Range(min = 1, max = MAX_MEMBERS) @Default(number = 1) int size,
+            @Range(min = 0, max = PrefixedLocks.MAX_WAIT_MS) @Default(number = 0) int waitMs) {}
+
     /// Responds once `size` participants have entered the barrier.
     private void enterBarrier(AdminRequest request, Coordination coordination) {
         request.readBody(
                 PrefixedLocks.BODY_BYTES,
-                body -> {
-                    String session = body.requiredString("session");
-                    String holder = body.string("holder", "-");
-                    int size = body.intValue("size", 1, MAX_MEMBERS, 1);
-                    int waitMs = body.intValue("waitMs", 0, PrefixedLocks.MAX_WAIT_MS, 0);
-                    body.rejectUnknownFields();
-                    PrefixedLocks.acquire(
-                            request,
-                            coordination,
-                            session,
-                            new PrefixedLocks.LockSpec(
-                                    BARRIER_PREFIX, holder, LockRequest.BARRIER, size, ""),
-                            waitMs);
-                });
+                BarrierBody.class,
+                body ->
+                        PrefixedLocks.acquire(
+                                request,
+                                coordination,
+                                body.session(),
+                                new PrefixedLocks.LockSpec(
+                                        BARRIER_PREFIX,
+                                        body.holder(),
+                                        LockRequest.BARRIER,
+                                        body.size(),
+                                        ""),
+                                body.waitMs()));
     }
 }

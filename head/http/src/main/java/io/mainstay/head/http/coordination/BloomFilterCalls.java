@@ -5,9 +5,13 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -55,18 +59,18 @@ final class BloomFilterCalls {
         ListPager.of(BloomFilterJson.class, BloomFilterJson::name).respond(request, items);
     }
 
+    private record AddKeysBody(
+            @Nullable List<String> add,
+            @Range(min = 1, max = BloomFilters.MAX_EXPECTED_KEYS)
+                    @Default(number = DEFAULT_EXPECTED_KEYS)
+                    int expected) {}
+
     private static void add(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
+                AddKeysBody.class,
                 body -> {
-                    List<String> keys = body.stringList("add");
-                    int expected =
-                            body.intValue(
-                                    "expected",
-                                    1,
-                                    BloomFilters.MAX_EXPECTED_KEYS,
-                                    DEFAULT_EXPECTED_KEYS);
-                    body.rejectUnknownFields();
+                    List<String> keys = body.add();
                     if (keys == null || keys.size() > BloomFilters.MAX_KEYS_PER_CALL) {
                         throw new BadRequestException(
                                 "add",
@@ -79,7 +83,7 @@ final class BloomFilterCalls {
                             .filters()
                             .add(
                                     name,
-                                    expected,
+                                    body.expected(),
                                     keys,
                                     request.onLoop(
                                             added -> {

@@ -11,8 +11,9 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
-import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -94,14 +95,6 @@ final class CacheCalls {
                 .respond(request, caches.keys(cache));
     }
 
-    private static int parseTtlMs(JsonRequestBody body) throws BadRequestException {
-        return body.intValue(
-                "ttlMs",
-                1_000,
-                (int) Math.min(Integer.MAX_VALUE, SharedCaches.MAX_TTL_MS),
-                DEFAULT_TTL_MS);
-    }
-
     private static void peek(AdminRequest request, Coordination coordination) {
         LookupResult.Hit found =
                 coordination.caches().peek(request.pathParam(0), request.pathParam(1));
@@ -113,18 +106,24 @@ final class CacheCalls {
         }
     }
 
+    private record LookupBody(
+            @Range(min = 1_000, max = SharedCaches.MAX_TTL_MS) @Default(number = DEFAULT_TTL_MS)
+                    int ttlMs,
+            @Range(min = 100, max = MAX_LOAD_MS) @Default(number = DEFAULT_LOAD_MS) int loadMs,
+            @Range(min = 0, max = MAX_WAIT_MS) @Default(number = 0) int waitMs) {}
+
     private static void getOrLoad(AdminRequest request, Coordination coordination) {
         request.readBody(
                 SMALL_BODY_BYTES,
+                LookupBody.class,
                 body -> {
                     SharedCaches.LookupRequest lookup =
                             new SharedCaches.LookupRequest(
                                     request.pathParam(0),
                                     request.pathParam(1),
-                                    parseTtlMs(body),
-                                    body.intValue("loadMs", 100, MAX_LOAD_MS, DEFAULT_LOAD_MS),
-                                    body.intValue("waitMs", 0, MAX_WAIT_MS, 0));
-                    body.rejectUnknownFields();
+                                    body.ttlMs(),
+                                    body.loadMs(),
+                                    body.waitMs());
                     coordination
                             .caches()
                             .lookup(
@@ -163,14 +162,19 @@ final class CacheCalls {
         return Long.parseLong(text);
     }
 
+    private record EntryBody(
+            @Nullable String value,
+            @Nullable String load,
+            @Range(min = 1_000, max = SharedCaches.MAX_TTL_MS) @Default(number = DEFAULT_TTL_MS)
+                    int ttlMs) {}
+
     private static void put(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
+                EntryBody.class,
                 body -> {
-                    String text = body.string("value");
-                    long token = parseLoadToken(body.string("load"));
-                    int ttlMs = parseTtlMs(body);
-                    body.rejectUnknownFields();
+                    String text = body.value();
+                    long token = parseLoadToken(body.load());
                     if (text != null
                             && text.getBytes(StandardCharsets.UTF_8).length
                                     > SharedCaches.MAX_VALUE_BYTES) {
@@ -187,7 +191,7 @@ final class CacheCalls {
                                     request.pathParam(1),
                                     token,
                                     text,
-                                    ttlMs,
+                                    body.ttlMs(),
                                     request.onLoop(result -> respondStored(request, result)));
                 });
     }

@@ -6,6 +6,7 @@ import io.mainstay.coordination.api.LockView;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -45,22 +46,25 @@ final class GroupMembershipCalls {
                                         request, coordination, GROUP_PREFIX, "member")));
     }
 
+    private record MemberBody(
+            String session, @Default(text = "-") String member, @Default(text = "") String data) {}
+
     private void joinGroup(AdminRequest request, Coordination coordination) {
         request.readBody(
                 PrefixedLocks.BODY_BYTES,
-                body -> {
-                    String session = body.requiredString("session");
-                    String member = body.string("member", "-");
-                    String data = body.string("data", "");
-                    body.rejectUnknownFields();
-                    PrefixedLocks.acquire(
-                            request,
-                            coordination,
-                            session,
-                            new PrefixedLocks.LockSpec(
-                                    GROUP_PREFIX, member, 1, LockRequest.ALL, data),
-                            0);
-                });
+                MemberBody.class,
+                body ->
+                        PrefixedLocks.acquire(
+                                request,
+                                coordination,
+                                body.session(),
+                                new PrefixedLocks.LockSpec(
+                                        GROUP_PREFIX,
+                                        body.member(),
+                                        1,
+                                        LockRequest.ALL,
+                                        body.data()),
+                                0));
     }
 
     /// Lists the members. With `changedAfter`, waits until a member has joined or left since that

@@ -5,6 +5,8 @@ import io.mainstay.coordination.api.IdAllocator;
 import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.Default;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -28,21 +30,24 @@ final class IdCalls {
                         IdCalls::generate));
     }
 
+    private record IdsBody(
+            @Range(min = 0, max = MAX_SPAN_MS) @Default(number = 0) int spanMs,
+            @Range(min = 1, max = IdAllocator.MAX_IDS_PER_CALL) @Default(number = 1) int count) {}
+
     /// Responds with ids as strings, because many languages cannot parse them as JSON numbers
     /// without loss. With `spanMs`, reserves a time span in which the client generates ids locally.
     private static void generate(AdminRequest request, Coordination coordination) {
         IdAllocator generator = coordination.ids();
         request.readBody(
                 BODY_BYTES,
+                IdsBody.class,
                 body -> {
-                    int spanMs = body.intValue("spanMs", 0, MAX_SPAN_MS, 0);
-                    int count = body.intValue("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
-                    body.rejectUnknownFields();
-                    if (spanMs > 0) {
+                    if (body.spanMs() > 0) {
                         generator.reserveSpan(
-                                spanMs, request.onLoop(span -> respondSpan(request, span)));
+                                body.spanMs(), request.onLoop(span -> respondSpan(request, span)));
                     } else {
-                        generator.next(count, request.onLoop(ids -> respondIds(request, ids)));
+                        generator.next(
+                                body.count(), request.onLoop(ids -> respondIds(request, ids)));
                     }
                 });
     }

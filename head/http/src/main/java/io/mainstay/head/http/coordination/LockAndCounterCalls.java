@@ -10,8 +10,10 @@ import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.EmptyJson;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -99,21 +101,19 @@ final class LockAndCounterCalls {
                         this::add));
     }
 
+    private record SessionBody(
+            @Range(min = 1, max = MAX_SESSION_TIMEOUT_MS)
+                    @Default(number = DEFAULT_SESSION_TIMEOUT_MS)
+                    int timeoutMs) {}
+
     private void openSession(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
-                body -> {
-                    int timeoutMs =
-                            body.intValue(
-                                    "timeoutMs",
-                                    1,
-                                    MAX_SESSION_TIMEOUT_MS,
-                                    DEFAULT_SESSION_TIMEOUT_MS);
-                    body.rejectUnknownFields();
-                    coordination.openSession(
-                            timeoutMs,
-                            request.onLoop(outcome -> onSessionOpened(request, outcome)));
-                });
+                SessionBody.class,
+                body ->
+                        coordination.openSession(
+                                body.timeoutMs(),
+                                request.onLoop(outcome -> onSessionOpened(request, outcome))));
     }
 
     private static void onSessionOpened(AdminRequest request, SessionOutcome outcome) {
@@ -331,13 +331,17 @@ final class LockAndCounterCalls {
                         request.onLoop(value -> respondCounter(request, name, value)));
     }
 
+    private record CounterBody(
+            @Range(min = -MAX_DELTA, max = MAX_DELTA) @Default(number = 1) int add,
+            @Range(min = -MAX_DELTA, max = MAX_DELTA) @Default(number = UNBOUNDED) int least) {}
+
     private void add(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
+                CounterBody.class,
                 body -> {
-                    int delta = body.intValue("add", -MAX_DELTA, MAX_DELTA, 1);
-                    int min = body.intValue("least", -MAX_DELTA, MAX_DELTA, UNBOUNDED);
-                    body.rejectUnknownFields();
+                    int delta = body.add();
+                    int min = body.least();
                     String name = request.pathParam(0);
                     if (min == UNBOUNDED) {
                         coordination

@@ -11,6 +11,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
@@ -127,24 +128,28 @@ final class ZnodeTransferCalls {
         }
     }
 
+    private record ExportBody(
+            @Default(text = ZnodePath.ROOT) String path, @Default(text = "") String after) {}
+
     /// Responds with one page of a subtree, read linearizably. An empty page is the end.
     private void export(AdminRequest request, Coordination coordination) {
         request.readBody(
                 ZnodeCalls.maxBodyBytes(coordination),
+                ExportBody.class,
                 body -> {
-                    String path = body.string("path", ZnodePath.ROOT);
-                    String after = body.string("after", "");
-                    body.rejectUnknownFields();
-                    if (!ZnodePath.isValid(path)) {
+                    if (!ZnodePath.isValid(body.path())) {
                         throw new BadRequestException(
-                                "path", "path has an invalid value: '" + path + "'", "/name/name");
+                                "path",
+                                "path has an invalid value: '" + body.path() + "'",
+                                "/name/name");
                     }
                     boolean within =
-                            after.equals(path) || after.startsWith(ZnodePath.child(path, ""));
-                    if (!after.isEmpty() && !(within && ZnodePath.isValid(after))) {
+                            body.after().equals(body.path())
+                                    || body.after().startsWith(ZnodePath.child(body.path(), ""));
+                    if (!body.after().isEmpty() && !(within && ZnodePath.isValid(body.after()))) {
                         throw new BadRequestException(
                                 "after",
-                                "after has an invalid value: '" + after + "'",
+                                "after has an invalid value: '" + body.after() + "'",
                                 "the value of 'path', or a path below it");
                     }
                     Consumer<Runnable> onLoop = request.onLoop(Runnable::run);
@@ -153,7 +158,10 @@ final class ZnodeTransferCalls {
                                     onLoop.accept(
                                             () ->
                                                     respondWithPage(
-                                                            request, coordination, path, after)),
+                                                            request,
+                                                            coordination,
+                                                            body.path(),
+                                                            body.after())),
                             reason ->
                                     onLoop.accept(
                                             () ->

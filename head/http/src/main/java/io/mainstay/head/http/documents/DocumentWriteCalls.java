@@ -5,6 +5,7 @@ import io.mainstay.configuration.api.DocumentKey;
 import io.mainstay.configuration.api.DocumentLimits;
 import io.mainstay.configuration.api.NamespaceTitle;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
@@ -166,17 +167,17 @@ final class DocumentWriteCalls {
                                         + request.key()));
     }
 
+    private record TitleBody(String title, @Default(text = "") String description) {}
+
     static void putTitle(DocumentRequest request) {
         request.admin()
                 .readBody(
                         TITLE_BODY_BYTES,
+                        TitleBody.class,
                         body -> {
                             NamespaceTitle title =
                                     new NamespaceTitle(
-                                            request.namespace(),
-                                            body.requiredString("title"),
-                                            body.string("description", ""));
-                            body.rejectUnknownFields();
+                                            request.namespace(), body.title(), body.description());
                             request.documents()
                                     .putTitle(
                                             title,

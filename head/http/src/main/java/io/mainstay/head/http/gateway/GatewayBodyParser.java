@@ -5,7 +5,9 @@ import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.RecordBinder;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,21 +51,26 @@ final class GatewayBodyParser {
         return clauses;
     }
 
+    private record ExplainBody(
+            @Default(text = "GET") String method,
+            String url,
+            Map<String, String> headers,
+            @Default(text = "127.0.0.1") String client) {}
+
     /// Parses the hypothetical request that `explain` evaluates.
-    static GatewayRequest parseRequest(JsonRequestBody body, long nowMs)
+    static GatewayRequest parseRequest(JsonRequestBody json, long nowMs)
             throws BadRequestException {
-        String method = body.string("method", "GET").toUpperCase(Locale.ROOT);
-        String text = body.requiredString("url");
-        Map<String, String> headers = body.stringMap("headers");
-        String client = body.string("client", "127.0.0.1");
-        body.rejectUnknownFields();
+        ExplainBody body = RecordBinder.bind(ExplainBody.class, json);
+        String method = body.method().toUpperCase(Locale.ROOT);
+        String text = body.url();
+        String client = body.client();
         try {
             URI url = URI.create(text);
             String path = url.getRawPath();
             HeaderFields fields = new HeaderFields();
             String host = url.getRawAuthority();
             fields.add("Host", host == null ? "localhost" : host);
-            for (Map.Entry<String, String> header : headers.entrySet()) {
+            for (Map.Entry<String, String> header : body.headers().entrySet()) {
                 if (!HeaderFields.isValidName(header.getKey())
                         || !HeaderFields.isValidValue(header.getValue())) {
                     throw new BadRequestException(

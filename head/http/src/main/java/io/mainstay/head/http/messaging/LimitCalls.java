@@ -5,7 +5,9 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyChange;
@@ -174,6 +176,9 @@ final class LimitCalls {
                 "limit %s of user %s".formatted(limit.key(), user));
     }
 
+    private record LimitBody(
+            @Range(min = 0, max = Integer.MAX_VALUE) @Default(number = -1) int most) {}
+
     private static void put(
             AdminRequest request,
             Messaging messaging,
@@ -181,9 +186,9 @@ final class LimitCalls {
             String description) {
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
+                LimitBody.class,
                 body -> {
-                    int max = body.intValue("most", 0, Integer.MAX_VALUE, -1);
-                    body.rejectUnknownFields();
+                    int max = body.most();
                     if (max < 0) {
                         throw new BadRequestException(
                                 "most", "field 'most' is missing", "0 or more");

@@ -4,7 +4,9 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
@@ -153,6 +155,10 @@ final class MessageCalls {
         }
     }
 
+    private record MoveMessagesBody(
+            String target,
+            @Range(min = 1, max = MAX_MOVED) @Default(number = MAX_MOVED) int limit) {}
+
     private static void move(AdminRequest request, Messaging messaging, VhostView vhost) {
         if (!BoundUserVhostGuard.of(request, messaging)
                 .authorize(vhost.name(), Operation.WRITE, "")) {
@@ -160,10 +166,9 @@ final class MessageCalls {
         }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
+                MoveMessagesBody.class,
                 body -> {
-                    String to = body.requiredString("target");
-                    int limit = body.intValue("limit", 1, MAX_MOVED, MAX_MOVED);
-                    body.rejectUnknownFields();
+                    String to = body.target();
                     if (to.equals(request.pathParam(0))) {
                         throw new BadRequestException(
                                 "target",
@@ -181,7 +186,7 @@ final class MessageCalls {
                             && target != null
                             && VhostPermissionGuard.authorizeTargets(
                                     request, messaging, List.of(target))) {
-                        move(request, messaging, source, target, limit);
+                        move(request, messaging, source, target, body.limit());
                     }
                 });
     }

@@ -4,6 +4,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.CounterRateTracker;
@@ -18,6 +19,8 @@ import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Comparator;
 import java.util.List;
@@ -168,6 +171,9 @@ final class QueueCalls {
                 settings);
     }
 
+    private record QueueBody(
+            @Default(flag = true) boolean durable, boolean autoDelete, ObjectNode arguments) {}
+
     private static void declare(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
         String name = request.pathParam(0);
@@ -179,16 +185,16 @@ final class QueueCalls {
         }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
+                QueueBody.class,
                 body -> {
                     TopologyChange declare =
                             new TopologyChange.DeclareQueue(
                                     vhost.name(),
                                     request.pathParam(0),
-                                    body.booleanValue("durable", true),
-                                    body.booleanValue("autoDelete", false),
+                                    body.durable(),
+                                    body.autoDelete(),
                                     "",
-                                    AdminFieldTableJson.fromJson(body.object("arguments")));
-                    body.rejectUnknownFields();
+                                    AdminFieldTableJson.fromJson(body.arguments()));
                     MessagingCallSupport.change(
                             request, messaging, declare, "queue " + request.pathParam(0));
                 });

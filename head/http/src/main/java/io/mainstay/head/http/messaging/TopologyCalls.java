@@ -6,6 +6,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
@@ -22,6 +23,8 @@ import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -220,26 +223,7 @@ final class TopologyCalls {
                         AdminPermission.ADMINISTER,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
-                                request.readBody(
-                                        MessagingCallSupport.BODY_BYTES,
-                                        body -> {
-                                            TopologyChange put =
-                                                    new TopologyChange.PutPermission(
-                                                            request.pathParam(0),
-                                                            vhostView.name(),
-                                                            body.string("configure", ""),
-                                                            body.string("write", ""),
-                                                            body.string("read", ""));
-                                            body.rejectUnknownFields();
-                                            if (MessagingCallSupport.requireUser(
-                                                    request, access, request.pathParam(0))) {
-                                                MessagingCallSupport.put(
-                                                        request,
-                                                        messaging,
-                                                        put,
-                                                        "permissions of " + request.pathParam(0));
-                                            }
-                                        })));
+                                putPermission(request, messaging, vhostView, access)));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.DELETE,
@@ -335,22 +319,29 @@ final class TopologyCalls {
         }
     }
 
+    private record ExchangeBody(
+            @Default(text = "direct") String type,
+            @Default(flag = true) boolean durable,
+            boolean autoDelete,
+            boolean internal,
+            ObjectNode arguments) {}
+
     private static void declareExchange(
             AdminRequest request, Messaging messaging, VhostView vhost) {
         String name = request.pathParam(0);
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
+                ExchangeBody.class,
                 body -> {
                     TopologyChange declare =
                             new TopologyChange.DeclareExchange(
                                     vhost.name(),
                                     name,
-                                    body.string("type", "direct"),
-                                    body.booleanValue("durable", true),
-                                    body.booleanValue("autoDelete", false),
-                                    body.booleanValue("internal", false),
-                                    AdminFieldTableJson.fromJson(body.object("arguments")));
-                    body.rejectUnknownFields();
+                                    body.type(),
+                                    body.durable(),
+                                    body.autoDelete(),
+                                    body.internal(),
+                                    AdminFieldTableJson.fromJson(body.arguments()));
                     MessagingCallSupport.change(request, messaging, declare, "exchange " + name);
                 });
     }
@@ -414,6 +405,7 @@ final class TopologyCalls {
         String name = request.pathParam(0);
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
+                PolicyBody.class,
                 body ->
                         MessagingCallSupport.put(
                                 request,
@@ -422,20 +414,27 @@ final class TopologyCalls {
                                 "policy " + name));
     }
 
-    private static TopologyChange parsePolicy(VhostView vhost, String name, JsonRequestBody body)
+    private record PolicyBody(
+            String pattern,
+            @Default(text = "all") String applyTo,
+            @Default(number = 0) int priority,
+            ObjectNode definition,
+            boolean operator) {}
+
+    private static TopologyChange parsePolicy(VhostView vhost, String name, PolicyBody body)
             throws BadRequestException {
-        TopologyChange put =
-                new TopologyChange.PutPolicy(
-                        vhost.name(),
-                        name,
-                        body.requiredString("pattern"),
-                        body.string("applyTo", "all"),
-                        body.intValue("priority", Integer.MIN_VALUE, Integer.MAX_VALUE, 0),
-                        AdminFieldTableJson.fromJson(body.object("definition")),
-                        body.booleanValue("operator", false));
-        body.rejectUnknownFields();
-        return put;
+        return new TopologyChange.PutPolicy(
+                vhost.name(),
+                name,
+                body.pattern(),
+                body.applyTo(),
+                body.priority(),
+                AdminFieldTableJson.fromJson(body.definition()),
+                body.operator());
     }
+
+    private record VhostBody(
+            @Default(text = "") String description, @Nullable String defaultQueueType) {}
 
     private static void putVhost(AdminRequest request, Messaging messaging) {
         if (!BoundUserVhostGuard.of(request, messaging).authorizeWholeVhost(request.pathParam(0))) {
@@ -443,12 +442,8 @@ final class TopologyCalls {
         }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
-                body -> {
-                    String description = body.string("description", "");
-                    String type = body.string("defaultQueueType");
-                    body.rejectUnknownFields();
-                    putVhost(request, messaging, description, type);
-                });
+                VhostBody.class,
+                body -> putVhost(request, messaging, body.description(), body.defaultQueueType()));
     }
 
     /// @param type the default queue type; `null` keeps the current one
@@ -486,5 +481,30 @@ final class TopologyCalls {
                             "unknown queue type '" + value + "'",
                             "classic, quorum, stream");
         };
+    }
+
+    private record PermissionBody(
+            @Default(text = "") String configure,
+            @Default(text = "") String write,
+            @Default(text = "") String read) {}
+
+    private static void putPermission(
+            AdminRequest request, Messaging messaging, VhostView vhost, AccessControl access) {
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                PermissionBody.class,
+                body -> {
+                    TopologyChange put =
+                            new TopologyChange.PutPermission(
+                                    request.pathParam(0),
+                                    vhost.name(),
+                                    body.configure(),
+                                    body.write(),
+                                    body.read());
+                    if (MessagingCallSupport.requireUser(request, access, request.pathParam(0))) {
+                        MessagingCallSupport.put(
+                                request, messaging, put, "permissions of " + request.pathParam(0));
+                    }
+                });
     }
 }

@@ -3,6 +3,8 @@ package io.mainstay.head.http.redis;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.keyspace.api.EvictionPolicy;
 import io.mainstay.keyspace.api.KeyspaceStats;
 import io.mainstay.keyspace.api.RedisCommands;
@@ -46,6 +48,9 @@ final class RedisSettingCalls {
                 stats.usedBytes(), stats.maxBytes(), stats.isLimitAutomatic(), List.of(databases));
     }
 
+    private record MemoryLimitBody(
+            @Range(min = 0, max = Long.MAX_VALUE) @Default(number = -1) long maxBytes) {}
+
     static void setMemoryLimit(KeyspaceAdminCall call) {
         AdminRequest request = call.request();
         if (!Authorizer.isClusterOperator(request.principal())) {
@@ -54,9 +59,9 @@ final class RedisSettingCalls {
         }
         request.readBody(
                 BODY_BYTES,
+                MemoryLimitBody.class,
                 body -> {
-                    long bytes = body.longValue("maxBytes", 0, Long.MAX_VALUE, -1);
-                    body.rejectUnknownFields();
+                    long bytes = body.maxBytes();
                     if (bytes < 0) {
                         throw new BadRequestException(
                                 "maxBytes",
@@ -67,13 +72,15 @@ final class RedisSettingCalls {
                 });
     }
 
+    private record EvictionBody(String eviction) {}
+
     static void setEviction(KeyspaceAdminCall call) {
         call.request()
                 .readBody(
                         BODY_BYTES,
+                        EvictionBody.class,
                         body -> {
-                            EvictionPolicy policy = parsePolicy(body.requiredString("eviction"));
-                            body.rejectUnknownFields();
+                            EvictionPolicy policy = parsePolicy(body.eviction());
                             call.respondAfter(
                                     call.keyspace()
                                             .setEvictionPolicy(

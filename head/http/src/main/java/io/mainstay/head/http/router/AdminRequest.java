@@ -43,8 +43,8 @@ public record AdminRequest(
     private static final Logger LOG = LoggerFactory.getLogger(AdminRequest.class);
 
     /// Handles a request once its body has been read.
-    public interface BodyHandler {
-        void run(JsonRequestBody body) throws BadRequestException;
+    public interface BodyHandler<T> {
+        void run(T body) throws BadRequestException;
     }
 
     public String pathParam(int index) {
@@ -221,7 +221,14 @@ public record AdminRequest(
         http.response().putHeader("ETag", '"' + HexFormat.of().toHexDigits(version) + '"');
     }
 
-    public void readBody(int maxBytes, BodyHandler handler) {
+    /// Reads the body as a record, by the rules of [RecordBinder]. Authorize the request first.
+    public <T extends Record> void readBody(int maxBytes, Class<T> type, BodyHandler<T> handler) {
+        readBody(maxBytes, body -> handler.run(RecordBinder.bind(type, body)));
+    }
+
+    /// Reads a body that is no plain record: it has nested objects, or the rules of a field depend on
+    /// other fields or on the caller.
+    public void readBody(int maxBytes, BodyHandler<JsonRequestBody> handler) {
         RequestBodyReader.read(
                 http,
                 maxBytes,

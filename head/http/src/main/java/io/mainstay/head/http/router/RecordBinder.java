@@ -8,17 +8,28 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongFunction;
 
 /// Creates a record from a request body that has a field for each component.
 ///
-/// A `String` or a number is required unless it is `@Nullable`. An absent `boolean` is false, and an absent
-/// `List<String>` or `Map<String, String>` is empty. The constructor rejects invalid values with an
-/// [IllegalArgumentException].
-final class RecordBinder<V extends Record> {
+/// A `String` or a number is required unless it is `@Nullable` or has a [Default], and a required
+/// `String` may not be blank. A number may have a [Range]. An absent `boolean` is false. An absent
+/// `List<String>` is empty unless it is `@Nullable`, and an absent `Map<String, String>` or `ObjectNode`
+/// is empty. The constructor rejects invalid values with an [IllegalArgumentException].
+public final class RecordBinder<V extends Record> {
 
     private interface FieldParser {
         @Nullable Object parse(JsonRequestBody body, String name) throws BadRequestException;
     }
+
+    private static final ClassValue<RecordBinder<?>> BINDERS =
+            new ClassValue<>() {
+                @Override
+                protected RecordBinder<?> computeValue(Class<?> type) {
+                    return new RecordBinder<>(type.asSubclass(Record.class));
+                }
+            };
 
     private final RecordComponent[] components;
     private final List<FieldParser> parsers;
@@ -40,39 +51,62 @@ final class RecordBinder<V extends Record> {
         }
     }
 
+    /// Binds a body with the cached binder of its type.
+    public static <V extends Record> V bind(Class<V> type, JsonRequestBody body)
+            throws BadRequestException {
+        return type.cast(BINDERS.get(type).create(body, null));
+    }
+
     private static FieldParser parserOf(RecordComponent component) {
-        FieldParser parser =
-                switch (component.getGenericType().getTypeName()) {
-                    case "java.lang.String" -> JsonRequestBody::string;
-                    case "int", "java.lang.Integer" ->
-                            (body, name) -> {
-                                Long value =
-                                        number(body, name, Integer.MIN_VALUE, Integer.MAX_VALUE);
-                                return value == null ? null : Integer.valueOf(value.intValue());
-                            };
-                    case "long", "java.lang.Long" ->
-                            (body, name) -> number(body, name, Long.MIN_VALUE, Long.MAX_VALUE);
-                    case "boolean" -> (body, name) -> body.booleanValue(name, false);
-                    case "java.util.List<java.lang.String>" ->
-                            (body, name) ->
-                                    body.stringList(name) instanceof List<String> list
-                                            ? list
-                                            : List.of();
-                    case "java.util.Map<java.lang.String, java.lang.String>" ->
-                            JsonRequestBody::stringMap;
-                    default ->
-                            throw new Check.InvariantViolation(
-                                    "a request body cannot have the field " + component);
-                };
-        if (component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-            return parser;
-        }
-        return (body, name) -> {
-            Object value = parser.parse(body, name);
-            if (value == null) {
-                throw new BadRequestException(name, name + " is missing", "");
+        Default absent = component.getAnnotation(Default.class);
+        return switch (component.getGenericType().getTypeName()) {
+            case "java.lang.String" -> {
+                if (absent != null) {
+                    yield (body, name) -> body.string(name, absent.text());
+                }
+                yield isNullable(component)
+                        ? JsonRequestBody::string
+                        : JsonRequestBody::requiredString;
             }
-            return value;
+            case "int", "java.lang.Integer" ->
+                    numberParser(component, Integer.MIN_VALUE, Integer.MAX_VALUE, Math::toIntExact);
+            case "long", "java.lang.Long" ->
+                    numberParser(component, Long.MIN_VALUE, Long.MAX_VALUE, Long::valueOf);
+            case "boolean" ->
+                    (body, name) -> body.booleanValue(name, absent != null && absent.flag());
+            case "java.util.List<java.lang.String>" ->
+                    isNullable(component)
+                            ? JsonRequestBody::stringList
+                            : (body, name) ->
+                                    Objects.requireNonNullElse(body.stringList(name), List.of());
+            case "java.util.Map<java.lang.String, java.lang.String>" -> JsonRequestBody::stringMap;
+            case "tools.jackson.databind.node.ObjectNode" -> JsonRequestBody::object;
+            default ->
+                    throw new Check.InvariantViolation(
+                            "a request body cannot have the field " + component);
+        };
+    }
+
+    private static boolean isNullable(RecordComponent component) {
+        return component.getAnnotatedType().isAnnotationPresent(Nullable.class);
+    }
+
+    private static FieldParser numberParser(
+            RecordComponent component, long typeMin, long typeMax, LongFunction<Object> box) {
+        Range range = component.getAnnotation(Range.class);
+        long min = range == null ? typeMin : Math.max(typeMin, range.min());
+        long max = range == null ? typeMax : Math.min(typeMax, range.max());
+        Default absent = component.getAnnotation(Default.class);
+        if (absent != null) {
+            return (body, name) -> box.apply(body.longValue(name, min, max, absent.number()));
+        }
+        boolean isRequired = !isNullable(component);
+        return (body, name) -> {
+            Long value = number(body, name, min, max);
+            if (value == null && isRequired) {
+                throw new BadRequestException(name, name + " is missing", min + " to " + max);
+            }
+            return value == null ? null : box.apply(value);
         };
     }
 
@@ -89,10 +123,15 @@ final class RecordBinder<V extends Record> {
             throw new BadRequestException(
                     "name", "name differs from the name in the path", "'" + name + "'");
         }
+        return create(body, name);
+    }
+
+    private V create(JsonRequestBody body, @Nullable String name) throws BadRequestException {
         @Nullable Object[] values = new Object[components.length];
         for (int i = 0; i < values.length; i++) {
             String field = components[i].getName();
-            values[i] = field.equals("name") ? name : parsers.get(i).parse(body, field);
+            values[i] =
+                    name != null && field.equals("name") ? name : parsers.get(i).parse(body, field);
         }
         body.rejectUnknownFields();
         try {

@@ -156,6 +156,8 @@ final class ConsumerGroupAdminCalls {
                         lag -> request.respond(200, ConsumerGroupDetailsJson.of(details, lag))));
     }
 
+    private record ResetOffsetsBody(String to, boolean dryRun) {}
+
     private static void resetOffsets(AdminRequest request, TopicNamespace namespace) {
         if (!new KafkaAclGuard(namespace.acls())
                 .authorizeCommit(request, request.pathParam(0), request.pathParam(1))) {
@@ -169,13 +171,13 @@ final class ConsumerGroupAdminCalls {
         }
         request.readBody(
                 TopicRouteFactory.BODY_BYTES,
+                ResetOffsetsBody.class,
                 body -> {
-                    ConsumerGroupAdmin.ResetTarget to = parseTarget(body.requiredString("to"));
-                    boolean dryRun = body.booleanValue("dryRun", false);
-                    body.rejectUnknownFields();
+                    ConsumerGroupAdmin.ResetTarget to = parseTarget(body.to());
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
                             request.onLoop(
-                                    outcome -> onOffsetsReset(request, topic, outcome, dryRun));
+                                    outcome ->
+                                            onOffsetsReset(request, topic, outcome, body.dryRun()));
                     String group = request.pathParam(0);
                     withinQuota(
                             request,
@@ -185,7 +187,7 @@ final class ConsumerGroupAdminCalls {
                                     namespace
                                             .groups()
                                             .admin()
-                                            .resetOffsets(group, topic, to, dryRun)
+                                            .resetOffsets(group, topic, to, body.dryRun())
                                             .thenAccept(response));
                 });
     }

@@ -7,9 +7,10 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
-import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
+import io.mainstay.head.http.router.Range;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.KafkaAcl;
@@ -217,6 +218,12 @@ final class TopicAdminCalls {
                 settings);
     }
 
+    private record TopicBody(
+            @Range(min = 1, max = Integer.MAX_VALUE) @Default(number = 0) int partitions,
+            Map<String, String> settings,
+            List<String> reset,
+            @Range(min = 1, max = MAX_FACTOR) @Default(number = 0) int replicationFactor) {}
+
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
     private static void put(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
@@ -228,30 +235,30 @@ final class TopicAdminCalls {
         }
         request.readBody(
                 TopicRouteFactory.BODY_BYTES,
+                TopicBody.class,
                 body -> {
-                    int partitions = body.intValue("partitions", 1, Integer.MAX_VALUE, 0);
-                    Map<String, String> settings = body.stringMap("settings");
-                    Map<String, @Nullable String> changes = withResets(settings, body);
-                    int factor = body.intValue("replicationFactor", 1, MAX_FACTOR, 0);
-                    body.rejectUnknownFields();
+                    Map<String, String> settings = body.settings();
+                    Map<String, @Nullable String> changes = withResets(settings, body.reset());
+                    int factor = body.replicationFactor();
                     TopicView existing = request.isCreateOnly() ? null : logs.topics().topic(name);
-                    if (!authorizePut(request, acls, existing, partitions, changes)) {
+                    if (!authorizePut(request, acls, existing, body.partitions(), changes)) {
                         return;
                     }
                     if (existing != null && factor != 0) {
                         requireFactor(logs.replication(), existing, factor);
                     }
                     if (existing == null) {
-                        int partitionCount = Math.max(1, partitions);
+                        int partitionCount = Math.max(1, body.partitions());
                         change(
                                 request,
                                 namespace,
                                 new TopicChange.Create(name, partitionCount, settings, factor));
-                    } else if (partitions != 0 && partitions != existing.partitions()) {
+                    } else if (body.partitions() != 0
+                            && body.partitions() != existing.partitions()) {
                         change(
                                 request,
                                 namespace,
-                                new TopicChange.Grow(name, partitions),
+                                new TopicChange.Grow(name, body.partitions()),
                                 () -> configure(request, namespace, name, changes));
                     } else {
                         configure(request, namespace, name, changes);
@@ -261,10 +268,9 @@ final class TopicAdminCalls {
 
     /// Adds the settings that the request resets to their defaults, as `null`.
     private static Map<String, @Nullable String> withResets(
-            Map<String, String> settings, JsonRequestBody body) throws BadRequestException {
+            Map<String, String> settings, List<String> reset) throws BadRequestException {
         Map<String, @Nullable String> changes = new TreeMap<>(settings);
-        List<String> reset = body.stringList("reset");
-        for (String key : reset == null ? List.<String>of() : reset) {
+        for (String key : reset) {
             if (TopicSetting.of(key) == null || settings.containsKey(key)) {
                 throw new BadRequestException(
                         "reset",

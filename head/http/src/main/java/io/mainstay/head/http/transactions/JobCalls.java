@@ -10,6 +10,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.Default;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
@@ -110,22 +111,28 @@ record JobCalls(
                 });
     }
 
+    private record JobBody(
+            String schedule,
+            @Default(text = "UTC") String zone,
+            String target,
+            @Default(text = "{}") String payload) {}
+
     private void put(JobScheduler service, AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
+                JobBody.class,
                 body -> {
                     ScheduledJob job =
                             new ScheduledJob(
                                     request.pathParam(0),
-                                    body.requiredString("schedule"),
-                                    body.string("zone", "UTC"),
-                                    body.requiredString("target"),
-                                    body.string("payload", "{}"),
+                                    body.schedule(),
+                                    body.zone(),
+                                    body.target(),
+                                    body.payload(),
                                     request.principal().name(),
                                     ScheduledJob.NEVER,
                                     0,
                                     "");
-                    body.rejectUnknownFields();
                     if (authorizeQueueTarget(request, job.target())) {
                         service.putIf(
                                 request.condition(),
