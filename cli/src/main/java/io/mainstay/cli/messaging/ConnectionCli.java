@@ -1,9 +1,14 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.Subcommands;
+import io.mainstay.cli.CommandGroup;
+import io.mainstay.cli.Subcommand;
+import io.mainstay.cli.resource.Resource;
+import io.mainstay.cli.resource.Resource.Key;
+import io.mainstay.cli.resource.Resource.Scope;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+
+import java.util.List;
 
 /// `mainstay connection`
 @Command(
@@ -12,15 +17,28 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay connection list"})
-@Subcommands({
-    ListConnectionsCommand.class,
-    ShowConnectionCommand.class,
-    CloseConnectionCommand.class
-})
-public final class ConnectionCli {
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Shows this help.")
-    private boolean help;
+public final class ConnectionCli extends CommandGroup {
+
+    private static final Resource CONNECTION =
+            Resource.keyed(
+                    "connection {id}",
+                    "/messaging/connections",
+                    Scope.CLUSTER,
+                    new Key("ID", "id", "Connection id, from 'mainstay connection list'."));
+
+    @Override
+    protected List<Subcommand> subcommands() {
+        return List.of(
+                Subcommand.of(ListConnectionsCommand.class),
+                show(),
+                Subcommand.of(CloseConnectionCommand.class));
+    }
+
+    private static Subcommand show() {
+        return CONNECTION
+                .show(
+                        "Shows the details of a connection, with its channels and consumers.",
+                        "connection show node-1.ab12cd34ef56 -o json")
+                .completingIdsFrom(CONNECTION.path());
+    }
 }

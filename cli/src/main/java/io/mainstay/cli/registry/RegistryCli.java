@@ -61,7 +61,7 @@ public final class RegistryCli extends CommandGroup {
     private static Subcommand show() {
         return INSTANCE.show(
                         "Shows the details of an instance.", "registry show ORDER order-1:8080")
-                .completingIdsFrom("/registry/services");
+                .completingIdsFrom("/registry/services/{}");
     }
 
     private static Subcommand delete() {
@@ -70,7 +70,7 @@ public final class RegistryCli extends CommandGroup {
                         "registry cancel ORDER order-1:8080 --yes")
                 .confirming("This deregisters instance {instanceId} of {service}.")
                 .printing("deregistered {instanceId} of {service}")
-                .completingIdsFrom("/registry/services")
+                .completingIdsFrom("/registry/services/{}")
                 .named("delete", "cancel");
     }
 }

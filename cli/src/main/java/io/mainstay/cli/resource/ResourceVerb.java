@@ -37,7 +37,7 @@ public abstract class ResourceVerb extends AdminCommand implements Subcommand {
     private final List<String> examples = new ArrayList<>();
     private final List<FieldOption> queryOptions = new ArrayList<>();
     private final Map<String, ArgSpec> argumentsByField = new HashMap<>();
-    private String idsBasePath = "";
+    private String idsTemplate = "";
 
     ResourceVerb(Resource resource, String name, String description, String example) {
         this.resource = resource;
@@ -65,9 +65,9 @@ public abstract class ResourceVerb extends AdminCommand implements Subcommand {
         return this;
     }
 
-    /// Completes the key `ID` from the list at this path followed by the first key.
+    /// Completes the key `ID` from the list at this path, in which `{}` is the first key.
     public final ResourceVerb completingIdsFrom(String path) {
-        idsBasePath = path;
+        idsTemplate = path;
         return this;
     }
 
@@ -229,9 +229,10 @@ public abstract class ResourceVerb extends AdminCommand implements Subcommand {
 
     @Override
     protected final String idsPath() {
-        return idsBasePath.isEmpty()
+        return idsTemplate.isEmpty()
                 ? ""
-                : idsBasePath + "/" + encoded(resource.keys().getFirst().field()) + scopeQuery();
+                : idsTemplate.replace("{}", encoded(resource.keys().getFirst().field()))
+                        + scopeQuery();
     }
 
     private String encoded(String field) {
