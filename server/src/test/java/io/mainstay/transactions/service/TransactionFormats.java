@@ -4,8 +4,8 @@ import io.mainstay.common.codec.Codec;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.server.golden.GoldenFormat;
 import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.TableReply;
+import io.mainstay.transactions.command.TransactionReply;
 
 import java.util.List;
 
@@ -13,7 +13,7 @@ import java.util.List;
 public final class TransactionFormats {
     public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    reply("transactions", TransactionOutcome.class, TransactionOutcome.CODEC),
+                    reply("transactions", TransactionReply.class, TransactionReply.CODEC),
                     reply(
                             "row-locks",
                             RowLocks.LockOutcome.class,

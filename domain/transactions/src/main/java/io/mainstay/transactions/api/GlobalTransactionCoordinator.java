@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.Result;
 
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.function.Supplier;
 /// fails while a raft group that it needs is unavailable; see [#messageOf].
 ///
 /// An instance works in one namespace, which has its own gids, jobs, topics and discrepancies.
+///
+/// The duplicate of an earlier change is applied too, so a retry after an unknown result is safe. A
+/// transaction that has ended and been purged is not found.
 public interface GlobalTransactionCoordinator {
 
     /// Returns the coordinator for another namespace.
@@ -74,41 +78,46 @@ public interface GlobalTransactionCoordinator {
     ClientRelay clientRelay();
 
     /// Creates a transaction that its owner will submit or abort later.
-    void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done);
+    void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done);
 
     /// Decides to commit. Creates a saga or message that does not exist yet; for other modes a
-    /// missing transaction is [TransactionOutcome.NotFound].
-    default void submit(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    /// missing transaction is [Result.Kind#NOT_FOUND].
+    default void submit(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
         submit(draft, SubmitOptions.NONE, done);
     }
 
     /// Submits, and applies the options that the draft sets to a prepared transaction.
-    void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done);
+    void submit(
+            TransactionDraft draft,
+            SubmitOptions options,
+            Consumer<Result<GlobalTransaction>> done);
 
     /// Decides to roll back.
     ///
     /// @param reason human-readable; may be empty
-    void abort(String gid, String reason, Consumer<TransactionOutcome> done);
+    void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done);
 
     /// Ends a workflow with the result that its application reports.
     ///
     /// @param succeeded `false` if the application has rolled back its steps
     /// @param result the result or the failure reason; at most
     ///     [TransactionLimits#MAX_RESULT_LENGTH] characters
-    void finish(String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done);
+    void finish(
+            String gid, boolean succeeded, String result, Consumer<Result<GlobalTransaction>> done);
 
     /// Adds a branch to a prepared transaction, unless one with that id exists. For a workflow, the
     /// branch is an executed step whose forward leg has already ended.
-    void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done);
+    void register(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done);
 
     /// Adds a branch whose id was generated for this call. Unlike [#register] it is not
-    /// idempotent: an id that exists is a [TransactionOutcome.Conflict]. A successful outcome lists no
+    /// idempotent: an id that exists is a [TransactionConflict]. A successful outcome lists no
     /// branches.
-    void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done);
+    void addBranch(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done);
 
     /// Replaces the payload of a branch that has not been committed or rolled back. A successful
     /// outcome lists no branches.
-    void updateBranch(String gid, String id, String payload, Consumer<TransactionOutcome> done);
+    void updateBranch(
+            String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done);
 
     /// Records what a saga's engine reports; see [TransactionMode#STATE_MACHINE].
     ///
@@ -116,16 +125,19 @@ public interface GlobalTransactionCoordinator {
     ///     direction. `SUCCEEDED` or `FAILED`: it has finished
     /// @param reason why the saga is compensated
     void reportSaga(
-            String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done);
+            String gid,
+            TransactionStatus status,
+            String reason,
+            Consumer<Result<GlobalTransaction>> done);
 
     /// Reads a transaction linearizably, unlike [#findLocal].
-    void read(String gid, Consumer<TransactionOutcome> done);
+    void read(String gid, Consumer<Result<GlobalTransaction>> done);
 
     /// Reads the payloads and errors of a transaction's calls; empty if it does not exist.
     CompletableFuture<Optional<CallHistory>> history(String gid);
 
     /// Executes an operator's request.
-    void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done);
+    void operate(String gid, OperatorRequest request, Consumer<Result<GlobalTransaction>> done);
 
     /// Returns the transaction from this node's replica, which may lag. An empty result proves
     /// nothing, except while this node calls one of the transaction's branches.

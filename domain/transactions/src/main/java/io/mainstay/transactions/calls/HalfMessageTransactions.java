@@ -1,16 +1,17 @@
 package io.mainstay.transactions.calls;
 
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
                                         List.of(),
                                         BranchLeg.to(target),
                                         BranchLeg.to("")))),
-                outcome -> done.accept(outcome instanceof TransactionOutcome.Done));
+                outcome -> done.accept(outcome.isApplied()));
     }
 
     private static String payload(ComposedMessage message) {
@@ -102,8 +103,7 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
 
     @Override
     public void resolve(String id, boolean send, Consumer<Boolean> done) {
-        Consumer<TransactionOutcome> decided =
-                outcome -> done.accept(outcome instanceof TransactionOutcome.Done);
+        Consumer<Result<GlobalTransaction>> decided = outcome -> done.accept(outcome.isApplied());
         if (!send) {
             transactions.abort(id, "rolled back by the publisher", decided);
             return;
@@ -117,7 +117,7 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
         transactions.read(
                 id,
                 found -> {
-                    if (found instanceof TransactionOutcome.Done) {
+                    if (found.isApplied()) {
                         submit(id, decided);
                     } else {
                         done.accept(false);
@@ -125,7 +125,7 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
                 });
     }
 
-    private void submit(String id, Consumer<TransactionOutcome> decided) {
+    private void submit(String id, Consumer<Result<GlobalTransaction>> decided) {
         transactions.submit(
                 new TransactionDraft(
                         id,

@@ -1,13 +1,14 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.QueueAddress;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.state.TransactionMachine;
@@ -40,7 +41,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     private record Pause(List<BranchCall> deferred, CompletableFuture<Boolean> drained) {}
 
     private final BiConsumer<BranchCall, Consumer<CallResult>> caller;
-    private final BiConsumer<GlobalTransactionCommand, Consumer<TransactionOutcome>> proposer;
+    private final BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>>
+            proposer;
     private final LongAdder withResult = new LongAdder();
     private final LongAdder withoutResult = new LongAdder();
 
@@ -56,7 +58,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     /// @param proposer proposes a command to the log
     public InFlightBranchCalls(
             BiConsumer<BranchCall, Consumer<CallResult>> caller,
-            BiConsumer<GlobalTransactionCommand, Consumer<TransactionOutcome>> proposer) {
+            BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>> proposer) {
         this.caller = caller;
         this.proposer = proposer;
     }
@@ -167,15 +169,12 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
 
     /// Queues the result for a retry unless it is known to be in the log. The state machine ignores
     /// duplicates.
-    private synchronized void onProposalOutcome(RecordResult command, TransactionOutcome outcome) {
+    private synchronized void onProposalOutcome(
+            RecordResult command, Result<GlobalTransaction> outcome) {
         boolean isRecorded =
-                switch (outcome) {
-                    case TransactionOutcome.Done _,
-                            TransactionOutcome.NotFound _,
-                            TransactionOutcome.Conflict _ ->
-                            true;
-                    case TransactionOutcome.Rejected _, TransactionOutcome.Unknown _ -> false;
-                };
+                outcome.isApplied()
+                        || outcome.isRejectedAs(Result.Kind.NOT_FOUND)
+                        || outcome.isRejectedAs(Result.Kind.CONFLICT);
         if (isRecorded || !isLeader) {
             Key key = new Key(command.number(), command.leg(), command.attempt());
             inFlight.remove(key);

@@ -13,6 +13,7 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -20,7 +21,6 @@ import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
@@ -318,13 +318,15 @@ final class JobService {
                 draft(job, gid),
                 SubmitOptions.NONE,
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Rejected rejected) {
+                    if (outcome instanceof Result.Rejected<GlobalTransaction> rejected
+                            && rejected.kind() != Result.Kind.CONFLICT
+                            && rejected.kind() != Result.Kind.NOT_FOUND) {
                         LOG.warn(
                                 "Cannot start job {} in namespace {} now: {}",
                                 QualifiedName.nameOf(job.name()),
                                 QualifiedName.namespaceOf(job.name()),
                                 rejected.message());
-                    } else if (!(outcome instanceof TransactionOutcome.Unknown)) {
+                    } else if (!(outcome instanceof Result.Unknown)) {
                         long next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
                         submit(
                                 new ScheduledJobCommand.Fired(job.name(), job.nextMs(), gid, next),

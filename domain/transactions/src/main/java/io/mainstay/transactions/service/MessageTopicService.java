@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
 import io.mainstay.transactions.api.MessageTopics;
@@ -14,8 +15,6 @@ import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Reason;
 import io.mainstay.transactions.command.TableReply;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.state.MessageTopicMachine;
@@ -169,7 +168,7 @@ final class MessageTopicService {
     void resolve(
             TransactionDraft draft,
             Consumer<TransactionDraft> onResolved,
-            Consumer<TransactionOutcome> onRejected) {
+            Consumer<Result<GlobalTransaction>> onRejected) {
         List<String> names =
                 draft.branches().stream()
                         .filter(MessageTopicService::isTopic)
@@ -186,8 +185,7 @@ final class MessageTopicService {
                 result -> {
                     if (!(result instanceof Result.Applied<List<MessageTopic>>(var topics))) {
                         onRejected.accept(
-                                TransactionGroup.outcomeOf(
-                                        result.map(_ -> new TransactionOutcome.NotFound())));
+                                new Result.Rejected<>(Result.Kind.UNAVAILABLE, result.message()));
                         return;
                     }
                     TransactionDraft expanded;
@@ -200,8 +198,8 @@ final class MessageTopicService {
                                                 .toList());
                     } catch (IllegalArgumentException invalid) {
                         onRejected.accept(
-                                new TransactionOutcome.Rejected(
-                                        Reason.INVALID, String.valueOf(invalid.getMessage())));
+                                new Result.Rejected<>(
+                                        Result.Kind.INVALID, String.valueOf(invalid.getMessage())));
                         return;
                     }
                     onResolved.accept(expanded);

@@ -2,6 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallHistory;
 import io.mainstay.transactions.api.ClientRelay;
@@ -15,10 +16,10 @@ import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionConflict;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionFilter;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -59,23 +60,18 @@ record NamespaceCoordinator(TransactionService service, String namespace)
                 : stored;
     }
 
-    private static TransactionOutcome toClient(TransactionOutcome outcome) {
-        return switch (outcome) {
-            case TransactionOutcome.Done(var transaction) ->
-                    new TransactionOutcome.Done(toClient(transaction));
-            case TransactionOutcome.Conflict(var transaction, String message) ->
-                    new TransactionOutcome.Conflict(
-                            toClient(transaction),
-                            message.replace(
-                                    transaction.gid(), QualifiedName.nameOf(transaction.gid())));
-            case TransactionOutcome.NotFound _,
-                    TransactionOutcome.Rejected _,
-                    TransactionOutcome.Unknown _ ->
-                    outcome;
-        };
+    private static Result<GlobalTransaction> toClient(Result<GlobalTransaction> outcome) {
+        if (outcome
+                instanceof Result.Rejected(TransactionConflict(var transaction), String message)) {
+            return new Result.Rejected<>(
+                    new TransactionConflict(toClient(transaction)),
+                    message.replace(transaction.gid(), QualifiedName.nameOf(transaction.gid())));
+        }
+        return outcome.map(NamespaceCoordinator::toClient);
     }
 
-    private Consumer<TransactionOutcome> translating(Consumer<TransactionOutcome> done) {
+    private Consumer<Result<GlobalTransaction>> translating(
+            Consumer<Result<GlobalTransaction>> done) {
         return isDefault() ? done : outcome -> done.accept(toClient(outcome));
     }
 
@@ -127,40 +123,47 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    public void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
         service.prepare(stored(draft), translating(done));
     }
 
     @Override
     public void submit(
-            TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+            TransactionDraft draft,
+            SubmitOptions options,
+            Consumer<Result<GlobalTransaction>> done) {
         service.submit(stored(draft), options, translating(done));
     }
 
     @Override
-    public void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
+    public void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
         service.abort(stored(gid), reason, translating(done));
     }
 
     @Override
     public void finish(
-            String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
+            String gid,
+            boolean succeeded,
+            String result,
+            Consumer<Result<GlobalTransaction>> done) {
         service.finish(stored(gid), succeeded, result, translating(done));
     }
 
     @Override
-    public void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    public void register(
+            String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
         service.register(stored(gid), branch, translating(done));
     }
 
     @Override
-    public void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    public void addBranch(
+            String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
         service.addBranch(stored(gid), branch, translating(done));
     }
 
     @Override
     public void updateBranch(
-            String gid, String id, String payload, Consumer<TransactionOutcome> done) {
+            String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done) {
         service.updateBranch(stored(gid), id, payload, translating(done));
     }
 
@@ -169,12 +172,12 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             String gid,
             TransactionStatus status,
             String reason,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         service.reportSaga(stored(gid), status, reason, translating(done));
     }
 
     @Override
-    public void read(String gid, Consumer<TransactionOutcome> done) {
+    public void read(String gid, Consumer<Result<GlobalTransaction>> done) {
         service.read(stored(gid), translating(done));
     }
 
@@ -184,7 +187,8 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
+    public void operate(
+            String gid, OperatorRequest request, Consumer<Result<GlobalTransaction>> done) {
         service.operate(stored(gid), request, translating(done));
     }
 

@@ -10,9 +10,9 @@ import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.timer.TimerTrigger;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
@@ -33,14 +33,14 @@ final class TransactionGroup {
     private static final int PAUSE_TICKS =
             (int) ((LeadershipListener.TRANSFER_WAIT_MS + 1_000) / TICK.toMillis());
 
-    private final Replica<TransactionMachine, TransactionOutcome> replica;
+    private final Replica<TransactionMachine, TransactionReply> replica;
     private final TransactionMachine machine;
     private final InFlightBranchCalls calls;
     private final long instanceId;
     private final AtomicInteger pauseTicksLeft = new AtomicInteger();
 
     TransactionGroup(
-            Replica<TransactionMachine, TransactionOutcome> replica,
+            Replica<TransactionMachine, TransactionReply> replica,
             BranchCallerRegistry callers,
             long instanceId) {
         this.instanceId = instanceId;
@@ -55,7 +55,7 @@ final class TransactionGroup {
     ///
     /// @param onChange called on the apply thread for each new version of a transaction
     /// @param scans runs the queries that visit all transactions
-    static ReplicatedService<TransactionMachine, TransactionOutcome> newService(
+    static ReplicatedService<TransactionMachine, TransactionReply> newService(
             Predicate<GroupInfo> isIn, Consumer<GlobalTransaction> onChange, Executor scans) {
         return ReplicatedService.builder(
                         MachineId.TRANSACTIONS,
@@ -66,7 +66,7 @@ final class TransactionGroup {
                             return new TransactionMachine(view, _ -> {});
                         })
                 .freeingMayOvertake()
-                .replies(TransactionOutcome.CODEC)
+                .replies(TransactionReply.CODEC)
                 .query(TransactionQueries.FIND)
                 .query(TransactionQueries.HISTORY)
                 .query(TransactionQueries.NEEDING_LOCKS)
@@ -76,15 +76,6 @@ final class TransactionGroup {
                 .scan(TransactionQueries.LIST, scans)
                 .scan(TransactionQueries.OLDEST_OPEN, scans)
                 .build();
-    }
-
-    /// Converts the result of a write or a read.
-    static TransactionOutcome outcomeOf(Result<TransactionOutcome> result) {
-        return result.orElse(
-                message ->
-                        new TransactionOutcome.Rejected(
-                                TransactionOutcome.Reason.UNAVAILABLE, message),
-                TransactionOutcome.Unknown::new);
     }
 
     /// See [GroupUsage#source].
@@ -152,10 +143,10 @@ final class TransactionGroup {
     }
 
     /// Submits a command that helps to finish a transaction, even when the disk is full.
-    void submitEnding(GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
+    void submitEnding(GlobalTransactionCommand command, Consumer<Result<GlobalTransaction>> done) {
         replica.write(
                 EncodedCommand.of(GlobalTransactionCommand.CODEC, command, true),
-                result -> done.accept(outcomeOf(result)));
+                result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 
     boolean isLeader() {

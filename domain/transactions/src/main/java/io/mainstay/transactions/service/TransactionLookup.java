@@ -11,8 +11,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionLimits;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 ///
 /// @param slots maps a gid to its raft group, for the life of the cluster
 record TransactionLookup(
-        ReplicatedService<TransactionMachine, TransactionOutcome> service,
+        ReplicatedService<TransactionMachine, TransactionReply> service,
         Supplier<SlotMap> slots,
         TransactionConfig config,
         Clock clock) {

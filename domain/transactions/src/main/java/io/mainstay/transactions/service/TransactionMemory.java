@@ -1,13 +1,13 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.TransactionOutcome.Reason;
-import io.mainstay.transactions.api.TransactionOutcome.Rejected;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +55,11 @@ final class TransactionMemory {
     }
 
     /// Returns null if the transaction may begin.
-    @Nullable Rejected checkBegin(TransactionDraft draft) {
+    @Nullable Rejected<GlobalTransaction> checkBegin(TransactionDraft draft) {
         if (ended.usedBytes() > ended.limitBytes()
                 && draft.retainedBytes() > SMALL_RETAINED_BYTES) {
-            return new Rejected(
-                    Reason.LIMIT,
+            return new Rejected<>(
+                    Result.Kind.LIMIT,
                     "Large transaction rejected: %s, or lower transactions.keep."
                             .formatted(ended.describeExcess(ended.usedBytes())));
         }
@@ -67,11 +67,11 @@ final class TransactionMemory {
     }
 
     /// Returns null if an open transaction may grow.
-    @Nullable Rejected checkGrowth() {
+    @Nullable Rejected<GlobalTransaction> checkGrowth() {
         long bytes = stats.openBytes();
         return bytes > open.limitBytes()
-                ? new Rejected(
-                        Reason.LIMIT,
+                ? new Rejected<>(
+                        Result.Kind.LIMIT,
                         "Transaction rejected: %s.".formatted(open.describeExcess(bytes)))
                 : null;
     }

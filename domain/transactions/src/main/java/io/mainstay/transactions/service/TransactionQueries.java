@@ -13,8 +13,8 @@ import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
@@ -36,12 +36,12 @@ final class TransactionQueries {
     static final int MAX_GIDS = 2_000;
 
     /// Returns the transaction with a gid as `Done`, or `NotFound`.
-    static final Query<TransactionMachine, String, TransactionOutcome> FIND =
+    static final Query<TransactionMachine, String, TransactionReply> FIND =
             new Query<>(
                     MachineId.TRANSACTIONS,
                     1,
                     FieldCodec.TEXT,
-                    TransactionOutcome.CODEC,
+                    TransactionReply.CODEC,
                     TransactionQueries::find);
 
     /// Selects the gids whose transactions are in this raft group and may still roll back.
@@ -200,11 +200,9 @@ final class TransactionQueries {
                 .toList();
     }
 
-    private static TransactionOutcome find(TransactionMachine machine, String gid) {
+    private static TransactionReply find(TransactionMachine machine, String gid) {
         GlobalTransaction found = machine.view().find(gid);
-        return found == null
-                ? new TransactionOutcome.NotFound()
-                : new TransactionOutcome.Done(found);
+        return found == null ? new TransactionReply.NotFound() : new TransactionReply.Done(found);
     }
 
     private static boolean needsLocks(@Nullable GlobalTransaction transaction) {

@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -28,11 +29,6 @@ import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Done;
-import io.mainstay.transactions.api.TransactionOutcome.NotFound;
-import io.mainstay.transactions.api.TransactionOutcome.Reason;
-import io.mainstay.transactions.api.TransactionOutcome.Rejected;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -46,6 +42,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
+import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -85,7 +82,7 @@ final class TransactionService {
     private final TransactionConfig config;
     private final TransactionMemory admission;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
-    private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
+    private final ReplicatedService<TransactionMachine, TransactionReply> service;
     private final Map<Integer, TransactionGroup> groups;
     private final TransactionWaiters waiters;
     private final TransactionStatsCache statsCache;
@@ -278,11 +275,14 @@ final class TransactionService {
         callers.register(scheme, caller);
     }
 
-    void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
         resolve(draft, expanded -> begin(expanded, new Prepare(expanded), false, done), done);
     }
 
-    void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+    void submit(
+            TransactionDraft draft,
+            SubmitOptions options,
+            Consumer<Result<GlobalTransaction>> done) {
         // A saga is never prepared.
         if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
             submit(draft, Submit::new, done);
@@ -297,16 +297,16 @@ final class TransactionService {
     private void submitAtLevel4(
             TransactionDraft draft,
             SubmitOptions options,
-            TransactionOutcome found,
-            Consumer<TransactionOutcome> done) {
-        if (found instanceof Rejected) {
+            Result<GlobalTransaction> found,
+            Consumer<Result<GlobalTransaction>> done) {
+        if (!found.isApplied() && !found.isRejectedAs(Result.Kind.NOT_FOUND)) {
             done.accept(found);
-        } else if (found instanceof Done(var current)
+        } else if (found instanceof Result.Applied(var current)
                 && current.status() == TransactionStatus.PREPARED
                 && !options.merge(current.policy(), draft.policy(), 0).equals(current.policy())) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Rejected<>(
+                            Result.Kind.INVALID,
                             "A delay, headers, request timeout or retry interval that differ from those of the prepare need format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The transaction stays prepared."));
         } else {
             submit(draft, Submit::new, done);
@@ -316,7 +316,7 @@ final class TransactionService {
     private void submit(
             TransactionDraft draft,
             Function<TransactionDraft, GlobalTransactionCommand> command,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         boolean ending = draft.mode().hasRegisteredBranches();
         resolve(draft, expanded -> begin(expanded, command.apply(expanded), ending, done), done);
     }
@@ -326,7 +326,7 @@ final class TransactionService {
     private void resolve(
             TransactionDraft draft,
             Consumer<TransactionDraft> onResolved,
-            Consumer<TransactionOutcome> onRejected) {
+            Consumer<Result<GlobalTransaction>> onRejected) {
         if (!MessageTopicService.hasTopics(draft)) {
             onResolved.accept(draft);
             return;
@@ -334,9 +334,9 @@ final class TransactionService {
         read(
                 draft.gid(),
                 found -> {
-                    if (found instanceof NotFound) {
+                    if (found.isRejectedAs(Result.Kind.NOT_FOUND)) {
                         topics.resolve(draft, onResolved, onRejected);
-                    } else if (found instanceof Done) {
+                    } else if (found.isApplied()) {
                         onResolved.accept(draft.withBranches(List.of()));
                     } else {
                         onRejected.accept(found);
@@ -348,13 +348,13 @@ final class TransactionService {
             TransactionDraft draft,
             GlobalTransactionCommand command,
             boolean ending,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         Optional<String> problem = TransactionValidator.validate(draft, callers);
         if (problem.isPresent()) {
-            done.accept(new Rejected(Reason.INVALID, problem.get()));
+            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
         } else if (ending) {
             propose(draft.gid(), command, true, done);
-        } else if (admission.checkBegin(draft) instanceof Rejected full) {
+        } else if (admission.checkBegin(draft) instanceof Rejected<GlobalTransaction> full) {
             done.accept(full);
         } else {
             proposeWithinQuota(draft.gid(), command, done);
@@ -362,7 +362,9 @@ final class TransactionService {
     }
 
     private void proposeWithinQuota(
-            String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
+            String gid,
+            GlobalTransactionCommand command,
+            Consumer<Result<GlobalTransaction>> done) {
         String namespace = QualifiedName.namespaceOf(gid);
         long limit = quota.limit(namespace);
         if (limit == NamespaceQuota.UNLIMITED) {
@@ -375,14 +377,14 @@ final class TransactionService {
                                 (isBeyond, failure) -> {
                                     if (failure != null) {
                                         done.accept(
-                                                new Rejected(
-                                                        Reason.UNAVAILABLE,
+                                                new Rejected<>(
+                                                        Result.Kind.UNAVAILABLE,
                                                         GlobalTransactionCoordinator.messageOf(
                                                                 failure)));
                                     } else if (isBeyond) {
                                         done.accept(
-                                                new Rejected(
-                                                        Reason.LIMIT,
+                                                new Rejected<>(
+                                                        Result.Kind.LIMIT,
                                                         quota.exceededMessage(namespace)));
                                     } else {
                                         propose(gid, command, false, done);
@@ -390,15 +392,19 @@ final class TransactionService {
                                 });
     }
 
-    void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
+    void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
         propose(gid, new Abort(gid, reason), true, done);
     }
 
-    void finish(String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
+    void finish(
+            String gid,
+            boolean succeeded,
+            String result,
+            Consumer<Result<GlobalTransaction>> done) {
         if (result.length() > TransactionLimits.MAX_RESULT_LENGTH) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Rejected<>(
+                            Result.Kind.INVALID,
                             "Workflow result is too long: %,d characters, above the limit of %,d."
                                     .formatted(
                                             result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
@@ -424,35 +430,38 @@ final class TransactionService {
         return TransactionValidator.validate(draft, callers);
     }
 
-    void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    void register(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
         Optional<String> problem = TransactionValidator.validate(branch, callers);
         if (problem.isPresent()) {
-            done.accept(new Rejected(Reason.INVALID, problem.get()));
+            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
         } else {
             propose(gid, new Register(gid, branch), false, done);
         }
     }
 
-    void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    void addBranch(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
         if (!isFinalized()) {
             register(gid, branch, done);
             return;
         }
         Optional<String> problem = TransactionValidator.validate(branch, callers);
         if (problem.isPresent()) {
-            done.accept(new Rejected(Reason.INVALID, problem.get()));
+            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
         } else {
             proposeGrowth(gid, new AddBranch(gid, branch), done);
         }
     }
 
-    void updateBranch(String gid, String id, String payload, Consumer<TransactionOutcome> done) {
+    void updateBranch(
+            String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done) {
         proposeGrowth(gid, new UpdateBranch(gid, id, payload), done);
     }
 
     private void proposeGrowth(
-            String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
-        if (admission.checkGrowth() instanceof Rejected full) {
+            String gid,
+            GlobalTransactionCommand command,
+            Consumer<Result<GlobalTransaction>> done) {
+        if (admission.checkGrowth() instanceof Rejected<GlobalTransaction> full) {
             done.accept(full);
         } else {
             propose(gid, command, false, done);
@@ -463,16 +472,16 @@ final class TransactionService {
             String gid,
             TransactionStatus status,
             String reason,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         propose(gid, new ReportSaga(gid, status, reason), true, done);
     }
 
-    void read(String gid, Consumer<TransactionOutcome> done) {
+    void read(String gid, Consumer<Result<GlobalTransaction>> done) {
         service.read(
                 lookup.groupOf(gid),
                 TransactionQueries.FIND,
                 gid,
-                result -> done.accept(TransactionGroup.outcomeOf(result)));
+                result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 
     /// Selects the transactions that may still roll back, from all raft groups.
@@ -489,19 +498,19 @@ final class TransactionService {
                                                         .collect(Collectors.toSet()))));
     }
 
-    void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
+    void operate(String gid, OperatorRequest request, Consumer<Result<GlobalTransaction>> done) {
         read(
                 gid,
                 found -> {
                     Optional<String> problem =
-                            found instanceof Done(var current)
+                            found instanceof Result.Applied(var current)
                                     ? TransactionValidator.validate(
                                             request, current.auditEntries().size())
                                     : Optional.empty();
-                    if (found instanceof Rejected) {
+                    if (!found.isApplied() && !found.isRejectedAs(Result.Kind.NOT_FOUND)) {
                         done.accept(found);
                     } else if (problem.isPresent()) {
-                        done.accept(new Rejected(Reason.INVALID, problem.get()));
+                        done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
                     } else {
                         propose(gid, new Operate(gid, request), true, done);
                     }
@@ -512,9 +521,10 @@ final class TransactionService {
             String gid,
             GlobalTransactionCommand command,
             boolean ending,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         if (!TransactionLimits.isValidGid(QualifiedName.nameOf(gid))) {
-            done.accept(new Rejected(Reason.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
+            done.accept(
+                    new Rejected<>(Result.Kind.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
             return;
         }
 
@@ -522,16 +532,16 @@ final class TransactionService {
         if (level >= FormatLevel.V0_3 && !isFinalized()) {
             // The raft group would reject it too, but with all other commands of its proposal.
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Rejected<>(
+                            Result.Kind.INVALID,
                             "This operation requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
             return;
         }
         ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
         if (bytes.remaining() > TransactionLimits.MAX_BYTES) {
             done.accept(
-                    new Rejected(
-                            Reason.INVALID,
+                    new Rejected<>(
+                            Result.Kind.INVALID,
                             "Transaction is too large: %,d bytes including payloads, above the limit of %,d."
                                     .formatted(bytes.remaining(), TransactionLimits.MAX_BYTES)));
             return;
@@ -539,7 +549,7 @@ final class TransactionService {
         service.write(
                 lookup.groupOf(gid),
                 new EncodedCommand(level, bytes, ending),
-                result -> done.accept(TransactionGroup.outcomeOf(result)));
+                result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 
     TransactionLookup lookup() {

@@ -8,7 +8,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.command.TransactionReply;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +35,12 @@ final class TransactionWaiters {
     @Encoded
     record Poll(String gid, long waitMs) {}
 
-    static final RpcMethod<Poll, TransactionOutcome> AWAIT =
+    static final RpcMethod<Poll, TransactionReply> AWAIT =
             new RpcMethod<>(
                     RpcMethod.Numbers.TRANSACTION_AWAIT,
                     POLL_MS + RpcMethod.DEFAULT_TIMEOUT_MS,
                     FieldCodec.of(Poll.class),
-                    TransactionOutcome.CODEC);
+                    TransactionReply.CODEC);
 
     private static final class Waiter {
         final long deadlineNanos;
@@ -83,15 +83,15 @@ final class TransactionWaiters {
                         onPoll(poll, outcome -> done.accept(new Result.Applied<>(outcome))));
     }
 
-    private void onPoll(Poll poll, Consumer<TransactionOutcome> done) {
+    private void onPoll(Poll poll, Consumer<TransactionReply> done) {
         GlobalTransaction current = lookup.findLocal(poll.gid);
         if (current == null) {
-            done.accept(new TransactionOutcome.NotFound());
+            done.accept(new TransactionReply.NotFound());
         } else {
             add(
                     current,
                     Duration.ofMillis(poll.waitMs),
-                    latest -> done.accept(new TransactionOutcome.Done(latest)));
+                    latest -> done.accept(new TransactionReply.Done(latest)));
         }
     }
 
@@ -186,8 +186,8 @@ final class TransactionWaiters {
                         result -> {
                             polls.decrementAndGet();
                             waiter.isPolling.set(false);
-                            if (TransactionGroup.outcomeOf(result)
-                                    instanceof TransactionOutcome.Done(var current)) {
+                            if (result
+                                    instanceof Result.Applied(TransactionReply.Done(var current))) {
                                 update(waiter, current);
                             }
                             sendPolls();

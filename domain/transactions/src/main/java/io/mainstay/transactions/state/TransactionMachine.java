@@ -20,10 +20,6 @@ import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Conflict;
-import io.mainstay.transactions.api.TransactionOutcome.Done;
-import io.mainstay.transactions.api.TransactionOutcome.NotFound;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -40,6 +36,10 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
+import io.mainstay.transactions.command.TransactionReply;
+import io.mainstay.transactions.command.TransactionReply.Conflict;
+import io.mainstay.transactions.command.TransactionReply.Done;
+import io.mainstay.transactions.command.TransactionReply.NotFound;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ import java.util.zip.CRC32C;
 /// without a recorded result stays in [BranchLeg.State#CALLED], so the next leader finds it through
 /// [#forEachPendingCall].
 public final class TransactionMachine
-        implements StateMachine<GlobalTransactionCommand, TransactionOutcome> {
+        implements StateMachine<GlobalTransactionCommand, TransactionReply> {
 
     /// The maximum number of due transactions that one command processes.
     private static final int MAX_TIMERS_PER_COMMAND = 1_000;
@@ -110,7 +110,7 @@ public final class TransactionMachine
     }
 
     @Override
-    public Applied<TransactionOutcome> apply(
+    public Applied<TransactionReply> apply(
             long offset, long timeMs, GlobalTransactionCommand command) {
         return switch (command) {
             case Prepare(TransactionDraft draft) -> prepare(draft, timeMs);
@@ -135,7 +135,7 @@ public final class TransactionMachine
         return view.applied(gid);
     }
 
-    private static Applied<TransactionOutcome> conflict(GlobalTransaction found, String requested) {
+    private static Applied<TransactionReply> conflict(GlobalTransaction found, String requested) {
         return Applied.of(
                 new Conflict(
                         found,
@@ -143,7 +143,7 @@ public final class TransactionMachine
                                 .formatted(found.gid(), EnumLabels.of(found.status()), requested)));
     }
 
-    private Applied<TransactionOutcome> prepare(TransactionDraft draft, long nowMs) {
+    private Applied<TransactionReply> prepare(TransactionDraft draft, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null) {
             return complete(new TransactionTransition(create(draft, ++lastNumber, nowMs), nowMs));
@@ -175,7 +175,7 @@ public final class TransactionMachine
                 Long.MAX_VALUE);
     }
 
-    private Applied<TransactionOutcome> submit(TransactionDraft draft, long nowMs) {
+    private Applied<TransactionReply> submit(TransactionDraft draft, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null) {
             if (draft.mode().hasRegisteredBranches()) {
@@ -196,7 +196,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> submit(
+    private Applied<TransactionReply> submit(
             TransactionDraft draft, SubmitOptions options, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null
@@ -213,7 +213,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> abort(String gid, String reason, long nowMs) {
+    private Applied<TransactionReply> abort(String gid, String reason, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
@@ -231,7 +231,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> register(String gid, TransactionBranch branch, long nowMs) {
+    private Applied<TransactionReply> register(String gid, TransactionBranch branch, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
@@ -259,7 +259,7 @@ public final class TransactionMachine
     }
 
     /// Appends a branch that is rolled back before the ones that came earlier.
-    private Applied<TransactionOutcome> append(
+    private Applied<TransactionReply> append(
             GlobalTransaction found, TransactionBranch branch, long nowMs) {
         int index = found.branches().size();
         List<TransactionBranch> branches = new ArrayList<>(found.branches());
@@ -274,15 +274,13 @@ public final class TransactionMachine
     }
 
     /// Keeps the size of a reply to another node independent of the number of branches.
-    private static Applied<TransactionOutcome> withoutBranches(
-            Applied<TransactionOutcome> applied) {
+    private static Applied<TransactionReply> withoutBranches(Applied<TransactionReply> applied) {
         return applied.reply() instanceof Done(var changed)
                 ? new Applied<>(new Done(changed.withBranches(List.of())), applied.effects())
                 : applied;
     }
 
-    private Applied<TransactionOutcome> addBranch(
-            String gid, TransactionBranch branch, long nowMs) {
+    private Applied<TransactionReply> addBranch(String gid, TransactionBranch branch, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
@@ -306,7 +304,7 @@ public final class TransactionMachine
         return append(found, branch, nowMs);
     }
 
-    private Applied<TransactionOutcome> updateBranch(UpdateBranch update, long nowMs) {
+    private Applied<TransactionReply> updateBranch(UpdateBranch update, long nowMs) {
         GlobalTransaction found = find(update.gid());
         if (found == null) {
             return Applied.of(new NotFound());
@@ -331,7 +329,7 @@ public final class TransactionMachine
         return complete(new TransactionTransition(found.withBranches(branches), nowMs));
     }
 
-    private Applied<TransactionOutcome> reportSaga(ReportSaga report, long nowMs) {
+    private Applied<TransactionReply> reportSaga(ReportSaga report, long nowMs) {
         GlobalTransaction found = find(report.gid());
         if (found == null) {
             return Applied.of(new NotFound());
@@ -364,7 +362,7 @@ public final class TransactionMachine
         };
     }
 
-    private Applied<TransactionOutcome> finish(Finish finish, long nowMs) {
+    private Applied<TransactionReply> finish(Finish finish, long nowMs) {
         GlobalTransaction found = find(finish.gid());
         if (found == null) {
             return Applied.of(new NotFound());
@@ -384,7 +382,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> recordResult(RecordResult recorded, long nowMs) {
+    private Applied<TransactionReply> recordResult(RecordResult recorded, long nowMs) {
         GlobalTransaction found = view.appliedOpen(recorded.number());
         if (found == null) {
             return Applied.of(new NotFound());
@@ -399,7 +397,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> fireTimers(long nowMs) {
+    private Applied<TransactionReply> fireTimers(long nowMs) {
         List<Runnable> effects = new ArrayList<>();
         for (Timer timer : timers.due(nowMs, MAX_TIMERS_PER_COMMAND)) {
             GlobalTransaction found =
@@ -411,7 +409,7 @@ public final class TransactionMachine
         return new Applied<>(new NotFound(), effects);
     }
 
-    private Applied<TransactionOutcome> operate(String gid, OperatorRequest request, long nowMs) {
+    private Applied<TransactionReply> operate(String gid, OperatorRequest request, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
@@ -431,7 +429,7 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> purge(int maxRetained, long beforeMs) {
+    private Applied<TransactionReply> purge(int maxRetained, long beforeMs) {
         while (ended.size() > maxRetained || ended.oldestEndMs() < beforeMs) {
             view.purge(ended.removeFirst());
         }
@@ -439,7 +437,7 @@ public final class TransactionMachine
     }
 
     /// Settles the transition, stores its result, and returns the requested calls as effects.
-    private Applied<TransactionOutcome> complete(TransactionTransition transition) {
+    private Applied<TransactionReply> complete(TransactionTransition transition) {
         GlobalTransaction changed = transition.settle().result();
         GlobalTransaction old = view.put(changed);
         if (old != null && old.dueMs() != Long.MAX_VALUE) {

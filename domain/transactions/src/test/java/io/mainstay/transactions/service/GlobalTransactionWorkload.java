@@ -20,7 +20,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -33,6 +32,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
+import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
     private final UnaryOperator<BranchCaller> callerWrapper;
     private final boolean resumesCalls;
     private final Map<SimHost, Map<Integer, TransactionGroup>> byHost = new IdentityHashMap<>();
-    private final Map<SimHost, ReplicatedService<TransactionMachine, TransactionOutcome>> services =
+    private final Map<SimHost, ReplicatedService<TransactionMachine, TransactionReply>> services =
             new IdentityHashMap<>();
     private final Map<Integer, Integer> commands = new TreeMap<>();
 

@@ -2,11 +2,12 @@ package io.mainstay.transactions.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
@@ -22,7 +23,7 @@ class InFlightBranchCallsTest {
     private static final String QUEUE = "queue:///orders";
 
     private final List<Consumer<CallResult>> started = new ArrayList<>();
-    private final List<Consumer<TransactionOutcome>> proposed = new ArrayList<>();
+    private final List<Consumer<Result<GlobalTransaction>>> proposed = new ArrayList<>();
     private final InFlightBranchCalls calls =
             new InFlightBranchCalls(
                     (_, done) -> started.add(done), (_, done) -> proposed.add(done));
@@ -43,7 +44,7 @@ class InFlightBranchCallsTest {
 
         started.getFirst().accept(new CallResult(CallResult.Kind.SUCCESS, ""));
         assertThat(drained).isNotDone();
-        proposed.getFirst().accept(new TransactionOutcome.NotFound());
+        proposed.getFirst().accept(new Result.Rejected<>(Result.Kind.NOT_FOUND, "not found"));
         assertThat(drained).isDone();
 
         calls.resumePublishes();

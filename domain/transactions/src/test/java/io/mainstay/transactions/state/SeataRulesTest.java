@@ -14,9 +14,6 @@ import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Conflict;
-import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -29,6 +26,9 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
+import io.mainstay.transactions.command.TransactionReply;
+import io.mainstay.transactions.command.TransactionReply.Conflict;
+import io.mainstay.transactions.command.TransactionReply.Done;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.junit.jupiter.api.Test;
@@ -54,9 +54,9 @@ class SeataRulesTest {
     private long nowMs = 1_000_000;
     private long offset;
 
-    private TransactionOutcome apply(GlobalTransactionCommand command) {
+    private TransactionReply apply(GlobalTransactionCommand command) {
         int level = GlobalTransactionCommand.CODEC.levelOf(command);
-        Applied<TransactionOutcome> applied =
+        Applied<TransactionReply> applied =
                 machine.apply(
                         ++offset,
                         nowMs,

@@ -16,10 +16,6 @@ import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.TransactionOutcome.Conflict;
-import io.mainstay.transactions.api.TransactionOutcome.Done;
-import io.mainstay.transactions.api.TransactionOutcome.NotFound;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -33,6 +29,10 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
+import io.mainstay.transactions.command.TransactionReply;
+import io.mainstay.transactions.command.TransactionReply.Conflict;
+import io.mainstay.transactions.command.TransactionReply.Done;
+import io.mainstay.transactions.command.TransactionReply.NotFound;
 import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.junit.jupiter.api.Test;
@@ -58,9 +58,9 @@ class TransactionMachineTest {
     private long nowMs = 1_000_000;
     private long offset;
 
-    private TransactionOutcome apply(GlobalTransactionCommand command) {
+    private TransactionReply apply(GlobalTransactionCommand command) {
         ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
-        Applied<TransactionOutcome> applied =
+        Applied<TransactionReply> applied =
                 machine.apply(
                         ++offset,
                         nowMs,

@@ -4,13 +4,14 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.Result;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionLimits;
-import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -165,7 +166,7 @@ final class DtmCalls {
                 });
     }
 
-    private static void onOperated(DtmHttpExchange request, TransactionOutcome outcome) {
-        request.onOutcome(outcome, _ -> request.succeed());
+    private static void onOperated(DtmHttpExchange request, Result<GlobalTransaction> outcome) {
+        request.onResult(outcome, _ -> request.succeed());
     }
 }

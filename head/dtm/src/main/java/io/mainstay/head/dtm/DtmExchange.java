@@ -4,7 +4,6 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.common.Result;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -52,13 +51,6 @@ interface DtmExchange {
 
     default void reject(InvalidDtmRequestException invalid) {
         respondWithError(400, "", String.valueOf(invalid.getMessage()));
-    }
-
-    /// Calls `onDone` if the change was applied, and otherwise responds with an error.
-    default void onOutcome(TransactionOutcome outcome, Consumer<TransactionOutcome.Done> onDone) {
-        onResult(
-                outcome.toResult(),
-                transaction -> onDone.accept(new TransactionOutcome.Done(transaction)));
     }
 
     /// Responds to a failure, or calls `onApplied`.

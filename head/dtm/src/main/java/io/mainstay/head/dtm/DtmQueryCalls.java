@@ -3,6 +3,7 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -10,7 +11,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.TransactionFilter;
-import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,13 +49,13 @@ final class DtmQueryCalls {
 
     private void find(
             DtmHttpExchange request, String gid, Consumer<Optional<GlobalTransaction>> onRead) {
-        Consumer<TransactionOutcome> onOutcome =
+        Consumer<Result<GlobalTransaction>> onOutcome =
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.NotFound) {
+                    if (outcome.isRejectedAs(Result.Kind.NOT_FOUND)) {
                         onRead.accept(Optional.empty());
                     } else {
-                        request.onOutcome(
-                                outcome, done -> onRead.accept(Optional.of(done.transaction())));
+                        request.onResult(
+                                outcome, transaction -> onRead.accept(Optional.of(transaction)));
                     }
                 };
         transactions.in(request.namespace()).read(gid, request.onLoop(onOutcome));
@@ -154,16 +154,17 @@ final class DtmQueryCalls {
             GlobalTransactionCoordinator own, List<GlobalTransaction> all, OperatorRequest action) {
         CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
         for (GlobalTransaction each : all) {
-            CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
+            CompletableFuture<Result<GlobalTransaction>> result = new CompletableFuture<>();
             own.operate(each.gid(), action, result::complete);
             count =
                     count.thenCombine(
                             result,
                             (sum, outcome) ->
-                                    outcome instanceof TransactionOutcome.Rejected
-                                                    || outcome instanceof TransactionOutcome.Unknown
-                                            ? sum
-                                            : sum + 1);
+                                    outcome.isApplied()
+                                                    || outcome.isRejectedAs(Result.Kind.NOT_FOUND)
+                                                    || outcome.isRejectedAs(Result.Kind.CONFLICT)
+                                            ? sum + 1
+                                            : sum);
         }
         return count;
     }

@@ -90,7 +90,7 @@ final class DtmTransactionHandler {
                 .prepare(
                         request.draft(),
                         exchange.onLoop(
-                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+                                outcome -> exchange.onResult(outcome, _ -> exchange.succeed())));
     }
 
     void prepareWorkflow(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
@@ -115,13 +115,11 @@ final class DtmTransactionHandler {
                         request.options(),
                         exchange.onLoop(
                                 outcome ->
-                                        exchange.onOutcome(
+                                        exchange.onResult(
                                                 outcome,
-                                                done ->
+                                                transaction ->
                                                         onSubmitted(
-                                                                exchange,
-                                                                request,
-                                                                done.transaction()))));
+                                                                exchange, request, transaction))));
     }
 
     private void onSubmitted(
@@ -162,11 +160,11 @@ final class DtmTransactionHandler {
                         fields.string("rollback_reason"),
                         exchange.onLoop(
                                 outcome ->
-                                        exchange.onOutcome(
+                                        exchange.onResult(
                                                 outcome,
-                                                done -> {
+                                                transaction -> {
                                                     if (waitsForResult) {
-                                                        awaitRollback(exchange, done.transaction());
+                                                        awaitRollback(exchange, transaction);
                                                     } else {
                                                         exchange.succeed();
                                                     }
@@ -212,7 +210,7 @@ final class DtmTransactionHandler {
                         branch,
                         exchange.onLoop(
                                 outcome ->
-                                        exchange.onOutcome(
+                                        exchange.onResult(
                                                 outcome, _ -> onRegistered(exchange, branch))));
     }
 

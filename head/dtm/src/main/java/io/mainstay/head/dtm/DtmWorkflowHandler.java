@@ -44,11 +44,11 @@ final class DtmWorkflowHandler {
                         draft,
                         exchange.onLoop(
                                 outcome ->
-                                        exchange.onOutcome(
+                                        exchange.onResult(
                                                 outcome,
-                                                done ->
+                                                transaction ->
                                                         respondWithProgress(
-                                                                exchange, done.transaction()))));
+                                                                exchange, transaction))));
     }
 
     private static void respondWithProgress(DtmExchange exchange, GlobalTransaction workflow) {
@@ -107,6 +107,6 @@ final class DtmWorkflowHandler {
                         !failed,
                         extra.getOrDefault(failed ? "rollback_reason" : "result", ""),
                         exchange.onLoop(
-                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+                                outcome -> exchange.onResult(outcome, _ -> exchange.succeed())));
     }
 }

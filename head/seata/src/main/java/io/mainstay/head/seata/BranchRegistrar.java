@@ -1,15 +1,17 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
 import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionConflict;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.List;
@@ -55,7 +57,7 @@ final class BranchRegistrar {
         transactions.read(
                 request.xid(),
                 outcome -> {
-                    if (!(outcome instanceof TransactionOutcome.Done(var transaction))) {
+                    if (!(outcome instanceof Result.Applied(var transaction))) {
                         done.accept(rejected(outcome));
                     } else if (SagaRecovery.isSaga(transaction.note())) {
                         done.accept(SeataResponses.branchRegistered(transactions.newNumbers(1)));
@@ -112,7 +114,7 @@ final class BranchRegistrar {
                 conflict.gid(),
                 outcome -> {
                     boolean isRollingBack =
-                            outcome instanceof TransactionOutcome.Done(var owner)
+                            outcome instanceof Result.Applied(var owner)
                                     && owner.status() == TransactionStatus.ABORTING;
                     done.accept(lockConflict(conflict, client, isRollingBack));
                 });
@@ -148,18 +150,18 @@ final class BranchRegistrar {
                 request.xid(),
                 new TransactionBranch(id, request.data(), List.of(), leg, leg),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done(var owner)) {
+                    if (outcome instanceof Result.Applied(var owner)) {
                         countBranch(
                                 client.traffic(),
                                 owner.user(),
                                 isRemoteAction ? resource : application);
                         done.accept(SeataResponses.branchRegistered(number));
                     } else if (outcome
-                                    instanceof TransactionOutcome.Conflict(var transaction, var _)
+                                    instanceof
+                                    Result.Rejected(TransactionConflict(var transaction), _)
                             && transaction.branch(id).isPresent()) {
                         add(request, client, newlyLocked, done);
-                    } else if (newlyLocked.isEmpty()
-                            || outcome instanceof TransactionOutcome.Unknown) {
+                    } else if (newlyLocked.isEmpty() || outcome instanceof Result.Unknown) {
                         // After an unknown outcome the branch may exist, and needs its rows.
                         done.accept(rejected(outcome));
                     } else {
@@ -182,12 +184,13 @@ final class BranchRegistrar {
                 .add(1);
     }
 
-    private static byte[] rejected(TransactionOutcome outcome) {
+    private static byte[] rejected(Result<GlobalTransaction> outcome) {
         return SeataResponses.branchRejected(
-                SeataCalls.problem(outcome),
+                outcome.message(),
                 switch (outcome) {
-                    case TransactionOutcome.NotFound _ -> SeataResponses.TRANSACTION_NOT_FOUND;
-                    case TransactionOutcome.Conflict _ -> SeataResponses.NOT_ACTIVE;
+                    case Result.Rejected(var reason, _) when reason == Result.Kind.NOT_FOUND ->
+                            SeataResponses.TRANSACTION_NOT_FOUND;
+                    case Result.Rejected(TransactionConflict _, _) -> SeataResponses.NOT_ACTIVE;
                     default -> SeataResponses.BRANCH_REGISTER_FAILED;
                 });
     }
@@ -207,7 +210,8 @@ final class BranchRegistrar {
             return;
         }
         String id = Long.toString(report.branch());
-        Consumer<TransactionOutcome> respond = outcome -> done.accept(reportResponse(outcome));
+        Consumer<Result<GlobalTransaction>> respond =
+                outcome -> done.accept(reportResponse(outcome));
         if (!client.isRestricted()) {
             transactions.updateBranch(report.xid(), id, data, respond);
             return;
@@ -216,7 +220,7 @@ final class BranchRegistrar {
                 report,
                 client,
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done) {
+                    if (outcome.isApplied()) {
                         transactions.updateBranch(report.xid(), id, data, respond);
                     } else {
                         respond.accept(outcome);
@@ -229,12 +233,12 @@ final class BranchRegistrar {
     void readReported(
             SeataRequest.BranchReport report,
             SeataClient client,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         String id = Long.toString(report.branch());
         transactions.read(
                 report.xid(),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done(var transaction)
+                    if (outcome instanceof Result.Applied(var transaction)
                             && transaction
                                     .branch(id)
                                     .filter(branch -> client.mayReport(branch.forward().target()))
@@ -242,20 +246,22 @@ final class BranchRegistrar {
                         String message =
                                 "Transaction %s has no branch %s that belongs to application %s"
                                         .formatted(transaction.gid(), id, client.application());
-                        done.accept(new TransactionOutcome.Conflict(transaction, message));
+                        done.accept(
+                                new Result.Rejected<>(
+                                        new TransactionConflict(transaction), message));
                     } else {
                         done.accept(outcome);
                     }
                 });
     }
 
-    private static byte[] reportResponse(TransactionOutcome outcome) {
-        String problem = SeataCalls.problem(outcome);
+    private static byte[] reportResponse(Result<GlobalTransaction> outcome) {
+        String problem = outcome.message();
         return switch (outcome) {
-            case TransactionOutcome.Done _ -> SeataResponses.reportSuccess();
-            case TransactionOutcome.NotFound _ ->
+            case Result.Applied(_) -> SeataResponses.reportSuccess();
+            case Result.Rejected(var reason, _) when reason == Result.Kind.NOT_FOUND ->
                     SeataResponses.reportFailure(problem, SeataResponses.TRANSACTION_NOT_FOUND);
-            case TransactionOutcome.Conflict _ ->
+            case Result.Rejected(TransactionConflict _, _) ->
                     SeataResponses.reportFailure(problem, SeataResponses.BRANCH_NOT_FOUND);
             default -> SeataResponses.reportFailure(problem, SeataResponses.REPORT_FAILED);
         };

@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.Result;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
@@ -10,7 +11,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,7 @@ final class SagaRecovery {
     void report(
             SeataRequest.GlobalReport report,
             SeataClient client,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Result<GlobalTransaction>> done) {
         String xid = report.xid();
         TransactionStatus status =
                 switch (report.status()) {
@@ -87,9 +87,9 @@ final class SagaRecovery {
                     case GlobalStatus.COMMIT_RETRYING -> TransactionStatus.SUBMITTED;
                     default -> TransactionStatus.ABORTING;
                 };
-        Consumer<TransactionOutcome> onRead =
+        Consumer<Result<GlobalTransaction>> onRead =
                 outcome -> {
-                    if (!(outcome instanceof TransactionOutcome.Done(var transaction))
+                    if (!(outcome instanceof Result.Applied(var transaction))
                             || !isSaga(transaction.note())) {
                         done.accept(outcome);
                     } else if (transaction.hasEngine()) {
@@ -103,12 +103,14 @@ final class SagaRecovery {
         transactions
                 .findLocal(xid)
                 .ifPresentOrElse(
-                        transaction -> onRead.accept(new TransactionOutcome.Done(transaction)),
+                        transaction -> onRead.accept(new Result.Applied<>(transaction)),
                         () -> transactions.read(xid, onRead));
     }
 
     private void record(
-            GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
+            GlobalTransaction saga,
+            TransactionStatus status,
+            Consumer<Result<GlobalTransaction>> done) {
         if (transactions.isFinalized()) {
             transactions.reportSaga(saga.gid(), status, reason(status), done);
         } else {
@@ -122,7 +124,9 @@ final class SagaRecovery {
 
     /// Records a report with the commands of format level 4.
     private void decide(
-            GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
+            GlobalTransaction saga,
+            TransactionStatus status,
+            Consumer<Result<GlobalTransaction>> done) {
         String xid = saga.gid();
         if (status == TransactionStatus.SUCCEEDED || status == TransactionStatus.SUBMITTED) {
             transactions.submit(
@@ -135,7 +139,7 @@ final class SagaRecovery {
                 xid,
                 reason(status),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Conflict) {
+                    if (outcome.isRejectedAs(Result.Kind.CONFLICT)) {
                         // A further commit would resume a saga that has compensated steps.
                         String reason = reason(status) + " after it was resumed; check its state";
                         transactions.operate(

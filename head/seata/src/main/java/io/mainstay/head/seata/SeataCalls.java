@@ -6,10 +6,10 @@ import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionConflict;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -125,7 +125,7 @@ final class SeataCalls {
                                 report,
                                 client,
                                 outcome -> {
-                                    if (outcome instanceof TransactionOutcome.Done) {
+                                    if (outcome.isApplied()) {
                                         transactions.abort(report.xid(), reason, callback);
                                     } else {
                                         callback.accept(outcome);
@@ -189,9 +189,9 @@ final class SeataCalls {
                 SagaRecovery.isSaga(begin.name()) ? sagas.withEngine(draft, client) : draft,
                 outcome ->
                         done.accept(
-                                outcome instanceof TransactionOutcome.Done
+                                outcome.isApplied()
                                         ? SeataResponses.beginSuccess(xid)
-                                        : SeataResponses.beginFailure(problem(outcome))));
+                                        : SeataResponses.beginFailure(outcome.message())));
     }
 
     /// Repeats an idempotent operation until its outcome is known.
@@ -201,16 +201,16 @@ final class SeataCalls {
     /// The client then retries, and finally throws.
     private void withRetries(
             SeataClient client,
-            Consumer<Consumer<TransactionOutcome>> operation,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Consumer<Result<GlobalTransaction>>> operation,
+            Consumer<Result<GlobalTransaction>> done) {
         attempt(client, clock.nanoTime() + MAX_WAIT.toNanos(), operation, done);
     }
 
     private void attempt(
             SeataClient client,
             long deadlineNanos,
-            Consumer<Consumer<TransactionOutcome>> operation,
-            Consumer<TransactionOutcome> done) {
+            Consumer<Consumer<Result<GlobalTransaction>>> operation,
+            Consumer<Result<GlobalTransaction>> done) {
         operation.accept(
                 outcome -> {
                     if (!isTransient(outcome)) {
@@ -220,7 +220,7 @@ final class SeataCalls {
                         LOG.warn(
                                 "Closing the Seata connection from {}, because its request kept failing: {}",
                                 client.address(),
-                                problem(outcome));
+                                outcome.message());
                         client.disconnect().run();
                     } else {
                         var _ =
@@ -238,24 +238,18 @@ final class SeataCalls {
                 });
     }
 
-    private static boolean isTransient(TransactionOutcome outcome) {
-        Result<GlobalTransaction> result = outcome.toResult();
+    private static boolean isTransient(Result<?> result) {
         return result.isRetriable() || result.isRejectedAs(Result.Kind.LIMIT);
     }
 
-    /// Returns the error message for an outcome; empty for a success.
-    static String problem(TransactionOutcome outcome) {
-        return outcome.toResult().message();
-    }
-
     /// Returns the response that carries the transaction's status.
-    private static byte[] status(int type, TransactionOutcome outcome) {
+    private static byte[] status(int type, Result<GlobalTransaction> outcome) {
         return SeataResponses.globalStatus(
                 type,
                 switch (outcome) {
-                    case TransactionOutcome.Done(var transaction) ->
+                    case Result.Applied(var transaction) ->
                             GlobalStatus.of(transaction, type == SeataMessageType.COMMIT);
-                    case TransactionOutcome.Conflict(var transaction, var _) ->
+                    case Result.Rejected(TransactionConflict(var transaction), _) ->
                             GlobalStatus.of(transaction, type == SeataMessageType.COMMIT);
                     // Not found, or an xid that no transaction can have.
                     default -> GlobalStatus.FINISHED;
@@ -271,10 +265,11 @@ final class SeataCalls {
                 client,
                 callback -> transactions.submit(draft, callback),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done(var transaction)) {
+                    if (outcome instanceof Result.Applied(var transaction)) {
                         onCommitted(transaction, done);
                     } else if (outcome
-                                    instanceof TransactionOutcome.Conflict(var transaction, var _)
+                                    instanceof
+                                    Result.Rejected(TransactionConflict(var transaction), _)
                             && mode == TransactionMode.XA
                             && transaction.mode() == TransactionMode.STATE_MACHINE) {
                         commit(xid, TransactionMode.STATE_MACHINE, client, done);
@@ -306,7 +301,7 @@ final class SeataCalls {
                     if (latest.status() == TransactionStatus.FAILED) {
                         releaseLocks(latest);
                     }
-                    done.accept(status(type, new TransactionOutcome.Done(latest)));
+                    done.accept(status(type, new Result.Applied<>(latest)));
                 });
     }
 
@@ -335,7 +330,7 @@ final class SeataCalls {
                 client,
                 callback -> transactions.abort(xid, "rolled back by the application", callback),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done(var transaction)) {
+                    if (outcome instanceof Result.Applied(var transaction)) {
                         awaitEnd(SeataMessageType.ROLLBACK, transaction, done);
                     } else {
                         done.accept(status(SeataMessageType.ROLLBACK, outcome));

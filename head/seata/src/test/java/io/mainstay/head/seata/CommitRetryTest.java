@@ -2,11 +2,12 @@ package io.mainstay.head.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.head.base.traffic.ClientTraffic;
 import io.mainstay.platform.Clock;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 
 import org.junit.jupiter.api.Test;
@@ -40,12 +41,13 @@ class CommitRetryTest {
                         GlobalTransactionCoordinator.class,
                         (_, method, args) -> {
                             if (method.getName().equals("submit")) {
-                                ((Consumer<TransactionOutcome>) args[1])
+                                ((Consumer<Result<GlobalTransaction>>) args[1])
                                         .accept(
                                                 proposals.incrementAndGet() <= unknownOutcomes
-                                                        ? new TransactionOutcome.Unknown(
-                                                                "no leader")
-                                                        : new TransactionOutcome.NotFound());
+                                                        ? new Result.Unknown<>("no leader")
+                                                        : new Result.Rejected<>(
+                                                                Result.Kind.NOT_FOUND,
+                                                                "not found"));
                             }
                             return TransactionPolicy.DEFAULT;
                         });

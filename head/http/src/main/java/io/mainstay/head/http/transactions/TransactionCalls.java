@@ -4,6 +4,7 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -19,7 +20,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionKind;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.vertx.core.http.HttpMethod;
 
@@ -294,28 +294,40 @@ final class TransactionCalls {
                                                         + " of transaction "
                                                         + request.pathParam(0)
                                                         + suffix,
-                                                outcome.getClass().getSimpleName());
+                                                auditOutcome(outcome));
                                         respond(request, outcome);
                                     }));
                 });
     }
 
-    private static void respond(AdminRequest request, TransactionOutcome outcome) {
+    private static void respond(AdminRequest request, Result<GlobalTransaction> outcome) {
         switch (outcome) {
-            case TransactionOutcome.Done(var transaction) ->
+            case Result.Applied(var transaction) ->
                     request.respond(200, TransactionJson.of(transaction));
-            case TransactionOutcome.NotFound() -> respondNotFound(request);
-            case TransactionOutcome.Conflict(var _, String why) ->
-                    request.respondError(409, "status", why, "");
-            case TransactionOutcome.Rejected(var reason, String why) ->
-                    request.respondError(
-                            reason == TransactionOutcome.Reason.INVALID ? 400 : 503,
-                            "refused",
-                            why,
-                            "");
-            case TransactionOutcome.Unknown(String why) ->
-                    request.respondError(503, "unknown", why, "");
+            case Result.Rejected(var reason, String why) -> {
+                switch (reason.kind()) {
+                    case NOT_FOUND -> respondNotFound(request);
+                    case CONFLICT -> request.respondError(409, "status", why, "");
+                    case INVALID -> request.respondError(400, "refused", why, "");
+                    case LIMIT, UNAVAILABLE -> request.respondError(503, "refused", why, "");
+                }
+            }
+            case Result.Unknown(String why) -> request.respondError(503, "unknown", why, "");
         }
+    }
+
+    /// Filters on the audit log match on these words.
+    private static String auditOutcome(Result<?> result) {
+        return switch (result) {
+            case Result.Applied<?> _ -> "Done";
+            case Result.Rejected<?> rejected ->
+                    switch (rejected.kind()) {
+                        case NOT_FOUND -> "NotFound";
+                        case CONFLICT -> "Conflict";
+                        case INVALID, LIMIT, UNAVAILABLE -> "Refused";
+                    };
+            case Result.Unknown<?> _ -> "Unknown";
+        };
     }
 
     static String lowerCaseName(Enum<?> value) {

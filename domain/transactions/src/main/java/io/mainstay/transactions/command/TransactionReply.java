@@ -1,48 +1,48 @@
-package io.mainstay.transactions.api;
+package io.mainstay.transactions.command;
 
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.Tag;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionConflict;
 
-/// The outcome of a change to a global transaction.
+/// The reply of the state machine of global transactions, as it is sent to other nodes.
 @Encoded
-public sealed interface TransactionOutcome {
+public sealed interface TransactionReply {
 
-    FieldCodec<TransactionOutcome> CODEC = FieldCodec.of(TransactionOutcome.class);
+    FieldCodec<TransactionReply> CODEC = FieldCodec.of(TransactionReply.class);
 
     /// The change is durable, applied, and visible to every later read. Also returned for a
     /// duplicate of an earlier change.
     @Tag(1)
-    record Done(GlobalTransaction transaction) implements TransactionOutcome {}
+    record Done(GlobalTransaction transaction) implements TransactionReply {}
 
     /// The transaction does not exist, or has ended and been purged.
     @Tag(2)
-    record NotFound() implements TransactionOutcome {}
+    record NotFound() implements TransactionReply {}
 
     /// The transaction's state does not allow the change. It was not applied, and a retry will not
     /// help.
     @Tag(3)
-    record Conflict(GlobalTransaction transaction, String message) implements TransactionOutcome {}
+    record Conflict(GlobalTransaction transaction, String message) implements TransactionReply {}
 
-    /// The change was definitely not applied.
-    ///
-    /// @param message says what was rejected and what is allowed
+    /// Reserved: the peer format has it, but no state machine returns it.
     @Tag(4)
-    record Rejected(Reason reason, String message) implements TransactionOutcome {}
+    record Rejected(Reason reason, String message) implements TransactionReply {}
 
-    /// The change may or may not have been applied. Every change is idempotent, so a retry is safe.
+    /// Reserved, like [Rejected].
     @Tag(5)
-    record Unknown(String message) implements TransactionOutcome {}
+    record Unknown(String message) implements TransactionReply {}
 
     default Result<GlobalTransaction> toResult() {
         return switch (this) {
             case Done(var transaction) -> new Result.Applied<>(transaction);
             case NotFound _ ->
                     new Result.Rejected<>(Result.Kind.NOT_FOUND, "Transaction not found");
-            case Conflict(var _, String message) ->
-                    new Result.Rejected<>(Result.Kind.CONFLICT, message);
+            case Conflict(var transaction, String message) ->
+                    new Result.Rejected<>(new TransactionConflict(transaction), message);
             case Rejected(Reason reason, String message) ->
                     new Result.Rejected<>(
                             switch (reason) {
