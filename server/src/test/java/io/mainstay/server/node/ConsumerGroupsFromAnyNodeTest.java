@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
 import io.mainstay.topics.api.TopicStore;
@@ -66,13 +66,13 @@ class ConsumerGroupsFromAnyNodeTest {
                     assertThat(admin(nonCoordinator(one, two)).describe(GROUP).get().offsets())
                             .hasSize(ConsumerGroupCoordinator.partitionsIn(one.name()));
                     assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
-                            .isEqualTo(new DeleteOutcome.Deleted());
+                            .isEqualTo(Result.DONE);
                 });
         eventually(
                 () -> {
                     assertThat(admin(one).describe(GROUP).get().offsets()).isEmpty();
                     assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
-                            .isEqualTo(new DeleteOutcome.NotFound());
+                            .matches(result -> result.isRejectedAs(Result.Kind.NOT_FOUND));
                 });
     }
 

@@ -9,7 +9,6 @@ import io.mainstay.rocketmq.api.GroupConfig;
 import io.mainstay.rocketmq.api.GroupMember;
 import io.mainstay.rocketmq.api.RocketMqNames;
 import io.mainstay.rocketmq.broker.BrokerSession;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOffsetStore;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.KafkaAcl;
@@ -76,9 +75,10 @@ public record MetadataEditor(AdminSession admin) {
                     "deletion of group " + group,
                     () ->
                             switch (await(admin.user().namespace().groupAdmin().delete(group))) {
-                                case ConsumerGroupAdmin.DeleteOutcome.HasMembers(String message) ->
+                                case Result.Rejected(var reason, String message)
+                                        when reason != Result.Kind.NOT_FOUND ->
                                         throw BrokerException.invalid(message);
-                                case ConsumerGroupAdmin.DeleteOutcome.Unknown(String message) ->
+                                case Result.Unknown(String message) ->
                                         throw new BrokerException(
                                                 BrokerException.Reason.UNKNOWN, message);
                                 default -> true;

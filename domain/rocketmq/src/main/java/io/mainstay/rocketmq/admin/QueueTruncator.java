@@ -2,12 +2,13 @@ package io.mainstay.rocketmq.admin;
 
 import static io.mainstay.rocketmq.admin.BrokerAdmin.await;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.rocketmq.api.BrokerException;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespaces;
@@ -48,7 +49,8 @@ public final class QueueTruncator {
                     topic,
                     TopicView.indexOf(request.partition),
                     request.before,
-                    outcome -> done.accept(outcome instanceof AppendOutcome.Stored));
+                    outcome ->
+                            done.accept(outcome instanceof Result.Applied(AppendedBatch.Stored _)));
         }
     }
 

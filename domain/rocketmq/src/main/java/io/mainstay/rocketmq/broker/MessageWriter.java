@@ -3,12 +3,14 @@ package io.mainstay.rocketmq.broker;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.platform.Clock;
 import io.mainstay.rocketmq.api.BrokerException;
 import io.mainstay.rocketmq.api.Message;
 import io.mainstay.rocketmq.api.SendReceipt;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.MessageId;
@@ -132,8 +134,8 @@ public final class MessageWriter {
                         outcome -> onOutcome(partition, batch, outcome));
     }
 
-    private void onOutcome(long partition, List<Send> batch, AppendOutcome outcome) {
-        if (outcome instanceof AppendOutcome.Stored(long offset, _)) {
+    private void onOutcome(long partition, List<Send> batch, Result<AppendedBatch> outcome) {
+        if (outcome instanceof Result.Applied(AppendedBatch.Stored(long offset, _))) {
             int queue = TopicView.indexOf(partition);
             write(partition, takeBatch(partition));
             for (Send send : batch) {
@@ -195,11 +197,11 @@ public final class MessageWriter {
 
     private CompletableFuture<Long> hold(
             TopicView topic, int queue, ByteBuffer batch, Hold hold, long startNanos) {
-        CompletableFuture<AppendOutcome> attempt = new CompletableFuture<>();
+        CompletableFuture<Result<AppendedBatch>> attempt = new CompletableFuture<>();
         held.hold(topic, queue, batch.duplicate(), hold, attempt::complete);
         return attempt.thenCompose(
                 outcome -> {
-                    if (outcome instanceof AppendOutcome.Stored stored) {
+                    if (outcome instanceof Result.Applied(AppendedBatch.Stored stored)) {
                         return completedFuture(stored.baseOffset());
                     }
                     BrokerException failure = failureOf(outcome);
@@ -212,9 +214,9 @@ public final class MessageWriter {
                 });
     }
 
-    private static BrokerException failureOf(AppendOutcome outcome) {
-        if (outcome instanceof AppendOutcome.Rejected rejected) {
-            return switch (rejected.reason()) {
+    private static BrokerException failureOf(Result<AppendedBatch> outcome) {
+        if (outcome instanceof Result.Rejected<AppendedBatch> rejected) {
+            return switch (AppendError.of(rejected.reason())) {
                 case NO_PARTITION, NOT_LEADER, BUSY ->
                         BrokerException.unavailable(rejected.message());
                 default -> BrokerException.invalidMessage(rejected.message());
@@ -223,6 +225,6 @@ public final class MessageWriter {
         return new BrokerException(
                 BrokerException.Reason.UNKNOWN,
                 "The message may or may not be stored: "
-                        + (outcome instanceof AppendOutcome.Unknown(String why) ? why : outcome));
+                        + (outcome instanceof Result.Unknown(String why) ? why : outcome));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.Tag;
 
@@ -28,25 +29,8 @@ public interface ConsumerGroupAdmin {
             String name, TopicView topic, ResetTarget to, boolean dryRun);
 
     /// Deletes a group and its committed offsets. The group must have no active consumers.
-    CompletableFuture<DeleteOutcome> delete(String name);
-
-    /// The outcome of deleting a group.
-    @Encoded
-    sealed interface DeleteOutcome {
-        @Tag(0)
-        record Deleted() implements DeleteOutcome {}
-
-        @Tag(1)
-        record NotFound() implements DeleteOutcome {}
-
-        /// @param message a human-readable reason
-        @Tag(2)
-        record HasMembers(String message) implements DeleteOutcome {}
-
-        /// The coordinator failed or did not respond. The group may have been deleted.
-        @Tag(3)
-        record Unknown(String message) implements DeleteOutcome {}
-    }
+    /// A rejection is `NOT_FOUND`, or `CONFLICT` if it has some.
+    CompletableFuture<Result<Result.Empty>> delete(String name);
 
     /// The target of an offset reset. An out-of-range offset is clamped to the partition's range.
     sealed interface ResetTarget {

@@ -1,5 +1,6 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 
 import java.nio.ByteBuffer;
@@ -21,13 +22,13 @@ import java.util.function.Consumer;
 public interface HeldRecords {
     /// Validates and stores a batch like [TopicStore#appendOrForward], but holds it.
     ///
-    /// @param done the base offset of [AppendOutcome.Stored] is the [MessageId#offset] of the held batch
+    /// @param done the base offset of [AppendedBatch.Stored] is the [MessageId#offset] of the held batch
     void hold(
             TopicView topic,
             int partition,
             ByteBuffer batch,
             Hold hold,
-            Consumer<AppendOutcome> done);
+            Consumer<Result<AppendedBatch>> done);
 
     /// Commits a half message, which is then released at once. The first decision wins.
     CompletableFuture<Outcome> commit(MessageId id, long token);

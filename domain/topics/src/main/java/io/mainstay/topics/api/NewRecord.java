@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.Result;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -16,5 +18,5 @@ public record NewRecord(
         List<RecordSearch.Header> headers) {
 
     /// @param outcome if the record is stored, the base offset is its own offset
-    public record Result(int partition, AppendOutcome outcome) {}
+    public record Produced(int partition, Result<AppendedBatch> outcome) {}
 }

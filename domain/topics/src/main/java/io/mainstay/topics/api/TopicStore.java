@@ -102,11 +102,11 @@ public interface TopicStore {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
-            Consumer<AppendOutcome> done);
+            Consumer<Result<AppendedBatch>> done);
 
     /// Like [#append] with `minInSync`, but at any node. Only for batches without a producer id.
     void appendOrForward(
-            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done);
+            TopicView topic, int partition, ByteBuffer batch, Consumer<Result<AppendedBatch>> done);
 
     /// Reads records by offset, on the leader.
     ///
@@ -149,12 +149,13 @@ public interface TopicStore {
 
     /// Partitions, batches and appends records, at any node. Returns a result for each, in order.
     /// After a failure, the later records of the same partition are rejected.
-    CompletableFuture<List<NewRecord.Result>> produce(TopicView topic, List<NewRecord> records);
+    CompletableFuture<List<NewRecord.Produced>> produce(TopicView topic, List<NewRecord> records);
 
     /// Deletes the records before an offset.
     ///
     /// @param before -1 deletes all records
-    void truncate(TopicView topic, int partition, long before, Consumer<AppendOutcome> done);
+    void truncate(
+            TopicView topic, int partition, long before, Consumer<Result<AppendedBatch>> done);
 
     /// Finds the end offset of a leader epoch, like Kafka's `OffsetForLeaderEpoch`. The current
     /// epoch ends at the log end offset, whether or not it has records. Returns `null` in the same

@@ -1,6 +1,7 @@
 package io.mainstay.topics.batch;
 
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.rules.BatchRules;
 
@@ -13,7 +14,8 @@ import java.nio.ByteBuffer;
 ///
 /// @param malformed the rejection if the bytes are not exactly one batch; the other fields are then
 ///     false
-public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional, boolean zstd) {
+public record BatchEnvelope(
+        @Nullable Rejected<AppendedBatch> malformed, boolean transactional, boolean zstd) {
 
     /// Returns the number of records that a well-formed batch declares.
     public static int recordCount(ByteBuffer batch) {
@@ -22,7 +24,7 @@ public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional,
 
     /// @param batch from its position to its limit; any bytes
     public static BatchEnvelope of(ByteBuffer batch) {
-        Rejected malformed = BatchRules.validateFraming(batch);
+        Rejected<AppendedBatch> malformed = BatchRules.validateFraming(batch);
         return new BatchEnvelope(
                 malformed,
                 malformed == null && BatchHeader.read(batch).isTransactional(),

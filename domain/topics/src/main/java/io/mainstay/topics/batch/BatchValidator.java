@@ -1,8 +1,10 @@
 package io.mainstay.topics.batch;
 
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.RecordError;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.InvalidRecords;
+import io.mainstay.topics.api.InvalidRecords.RecordError;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.rules.BatchRules;
 
@@ -44,7 +46,7 @@ public final class BatchValidator {
     /// @param batch the one that was validated, or a corrected copy
     public record Valid(ByteBuffer batch) implements Result {}
 
-    public record Invalid(Rejected rejection) implements Result {}
+    public record Invalid(Rejected<AppendedBatch> rejection) implements Result {}
 
     private BatchValidator(BatchPolicy policy, long nowMs) {
         this.policy = policy;
@@ -70,7 +72,7 @@ public final class BatchValidator {
                 }
             }
             return invalid(
-                    Reason.INVALID,
+                    AppendError.INVALID,
                     "Cannot parse the records of the batch: "
                             + (e.getMessage() == null ? e : e.getMessage()));
         }
@@ -83,8 +85,8 @@ public final class BatchValidator {
                 || String.valueOf(error.getMessage()).contains("FAILED_TO_LOAD_NATIVE_LIBRARY");
     }
 
-    private static Invalid invalid(Reason reason, String message) {
-        return new Invalid(new Rejected(reason, message));
+    private static Invalid invalid(AppendError reason, String message) {
+        return new Invalid(new Rejected<>(reason, message));
     }
 
     private Result validate(ByteBuffer batch) throws IOException {
@@ -107,16 +109,19 @@ public final class BatchValidator {
                 }
             }
             if (!cursor.isAtEnd()) {
-                return invalid(Reason.INVALID, "Batch has bytes after its last record");
+                return invalid(AppendError.INVALID, "Batch has bytes after its last record");
             }
         }
         if (invalidRecords > 0) {
             return new Invalid(
-                    new Rejected(
-                            hasInvalidTimestamp ? Reason.INVALID_TIMESTAMP : Reason.INVALID,
+                    new Rejected<>(
+                            new InvalidRecords(
+                                    hasInvalidTimestamp
+                                            ? AppendError.INVALID_TIMESTAMP
+                                            : AppendError.INVALID,
+                                    errors),
                             "Batch rejected: %d invalid records. First error: %s"
-                                    .formatted(invalidRecords, errors.getFirst().message()),
-                            errors));
+                                    .formatted(invalidRecords, errors.getFirst().message())));
         }
         boolean wrongHeader =
                 !policy.logAppendTime()
@@ -162,7 +167,7 @@ public final class BatchValidator {
                             policy.maxBatchBytes());
             if (copy == null) {
                 return invalid(
-                        Reason.TOO_LARGE,
+                        AppendError.TOO_LARGE,
                         "Batch exceeds %d bytes after conversion to the topic's compression.type"
                                 .formatted(policy.maxBatchBytes()));
             }

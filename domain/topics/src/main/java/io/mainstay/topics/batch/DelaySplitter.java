@@ -1,9 +1,11 @@
 package io.mainstay.topics.batch;
 
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.RecordError;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.Hold;
+import io.mainstay.topics.api.InvalidRecords;
+import io.mainstay.topics.api.InvalidRecords.RecordError;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.DeferredBatch;
 import io.mainstay.topics.command.HeldCommandCodec;
@@ -45,7 +47,7 @@ public final class DelaySplitter {
 
     public record Delayed(DeferredBatch batch) implements Result {}
 
-    public record Invalid(Rejected rejection) implements Result {}
+    public record Invalid(Rejected<AppendedBatch> rejection) implements Result {}
 
     private DelaySplitter() {}
 
@@ -72,8 +74,9 @@ public final class DelaySplitter {
             }
         } catch (IOException | RuntimeException e) {
             return new Invalid(
-                    new Rejected(
-                            Reason.INVALID, "Cannot read the delay headers of the batch: " + e));
+                    new Rejected<>(
+                            AppendError.INVALID,
+                            "Cannot read the delay headers of the batch: " + e));
         }
         return first.equals(IMMEDIATE)
                 ? new Undelayed()
@@ -83,7 +86,10 @@ public final class DelaySplitter {
     private static Invalid invalid(int index, String format) {
         String message = String.format(format, DELAY, DELIVER_AT);
         return new Invalid(
-                new Rejected(Reason.INVALID, message, List.of(new RecordError(index, message))));
+                new Rejected<>(
+                        new InvalidRecords(
+                                AppendError.INVALID, List.of(new RecordError(index, message))),
+                        message));
     }
 
     /// Returns `null` if a value is malformed. The last header of a name counts.
@@ -156,8 +162,8 @@ public final class DelaySplitter {
 
     private static Invalid tooLarge() {
         return new Invalid(
-                new Rejected(
-                        Reason.TOO_LARGE,
+                new Rejected<>(
+                        AppendError.TOO_LARGE,
                         "Batch with different delays exceeds 1 MiB when divided, or 8 MiB decompressed; lower the producer's batch.size"));
     }
 

@@ -1,6 +1,8 @@
 package io.mainstay.topics.batch;
 
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -31,7 +33,7 @@ public final class RecordProducer {
     private final Executor workers;
 
     /// Each element is written once, by the appends of its partition.
-    private final NewRecord.Result[] results;
+    private final NewRecord.Produced[] results;
 
     public RecordProducer(
             TopicStore store, TopicView topic, List<NewRecord> records, Executor workers) {
@@ -39,10 +41,10 @@ public final class RecordProducer {
         this.topic = topic;
         this.records = records;
         this.workers = workers;
-        this.results = new NewRecord.Result[records.size()];
+        this.results = new NewRecord.Produced[records.size()];
     }
 
-    public CompletableFuture<List<NewRecord.Result>> start() {
+    public CompletableFuture<List<NewRecord.Produced>> start() {
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
         for (int i = 0; i < records.size(); i++) {
             byPartition.computeIfAbsent(partitionOf(records.get(i)), _ -> new ArrayList<>()).add(i);
@@ -75,7 +77,7 @@ public final class RecordProducer {
             return CompletableFuture.completedFuture(true);
         }
         SimpleRecord[] batch = nextBatch(pending);
-        CompletableFuture<AppendOutcome> appended = new CompletableFuture<>();
+        CompletableFuture<Result<AppendedBatch>> appended = new CompletableFuture<>();
         store.appendOrForward(
                 topic,
                 partition,
@@ -88,20 +90,23 @@ public final class RecordProducer {
 
     /// Records the results, and returns the indexes that are still to be appended.
     private List<Integer> onOutcome(
-            int partition, List<Integer> pending, int sent, AppendOutcome outcome) {
-        if (outcome instanceof AppendOutcome.Stored(long base, long start)) {
+            int partition, List<Integer> pending, int sent, Result<AppendedBatch> outcome) {
+        if (outcome instanceof Result.Applied(AppendedBatch.Stored(long base, long start))) {
             for (int i = 0; i < sent; i++) {
                 results[pending.get(i)] =
-                        new NewRecord.Result(partition, new AppendOutcome.Stored(base + i, start));
+                        new NewRecord.Produced(
+                                partition,
+                                new Result.Applied<>(new AppendedBatch.Stored(base + i, start)));
             }
             return pending.subList(sent, pending.size());
         }
-        AppendOutcome notSent =
-                new AppendOutcome.Rejected(
-                        AppendOutcome.Reason.SEQUENCE_GAP,
+        Result<AppendedBatch> notSent =
+                new Result.Rejected<>(
+                        AppendError.SEQUENCE_GAP,
                         "An earlier record for the same partition failed");
         for (int i = 0; i < pending.size(); i++) {
-            results[pending.get(i)] = new NewRecord.Result(partition, i < sent ? outcome : notSent);
+            results[pending.get(i)] =
+                    new NewRecord.Produced(partition, i < sent ? outcome : notSent);
         }
         return List.of();
     }

@@ -103,6 +103,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 (_, group, done) ->
                         locals.apply(QualifiedName.namespaceOf(group))
                                 .delete(QualifiedName.nameOf(group))
+                                .thenApply(GroupDeletionReply::of)
                                 .thenAccept(done));
     }
 
@@ -272,15 +273,16 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     }
 
     @Override
-    public CompletableFuture<DeleteOutcome> delete(String name) {
+    public CompletableFuture<Result<Result.Empty>> delete(String name) {
         int node = coordinator.applyAsInt(name);
         return isLocal(node)
                 ? local.delete(name)
                 : call(
-                        node,
-                        ConsumerGroupRpcs.DELETE,
-                        qualify(name),
-                        new DeleteOutcome.Unknown(
-                                "The group coordinator did not respond, or runs a release before 0.3.0; the group may still exist"));
+                                node,
+                                ConsumerGroupRpcs.DELETE,
+                                qualify(name),
+                                new GroupDeletionReply.Unknown(
+                                        "The group coordinator did not respond, or runs a release before 0.3.0; the group may still exist"))
+                        .thenApply(reply -> reply.toResult(name));
     }
 }

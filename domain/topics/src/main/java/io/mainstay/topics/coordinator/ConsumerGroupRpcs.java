@@ -4,7 +4,6 @@ import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.FieldOrder;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
@@ -77,12 +76,12 @@ final class ConsumerGroupRpcs {
                     FieldCodec.of(ResetRequest.class),
                     FieldCodec.of(ResetOutcome.class));
 
-    static final RpcMethod<String, DeleteOutcome> DELETE =
+    static final RpcMethod<String, GroupDeletionReply> DELETE =
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_DELETE_GROUP,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     FieldCodec.TEXT,
-                    FieldCodec.of(DeleteOutcome.class));
+                    FieldCodec.of(GroupDeletionReply.class));
 
     /// The response is sent once the marker is durable or has failed.
     static final RpcMethod<EndTransactionRequest, Boolean> END_TRANSACTION =

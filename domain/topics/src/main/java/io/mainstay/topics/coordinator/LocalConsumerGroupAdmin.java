@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;
@@ -241,24 +242,30 @@ record LocalConsumerGroupAdmin(
     }
 
     @Override
-    public CompletableFuture<DeleteOutcome> delete(String name) {
+    public CompletableFuture<Result<Result.Empty>> delete(String name) {
         if (topicStore.topics().topic(ConsumerGroupCoordinator.TOPIC) == null) {
-            return CompletableFuture.completedFuture(new DeleteOutcome.NotFound());
+            return CompletableFuture.completedFuture(notFound(name));
         }
         return offsets.deleteGroups(internalContext(ApiKeys.DELETE_GROUPS), List.of(name))
                 .thenApply(results -> deleteOutcome(name, results.iterator().next().errorCode()))
-                .exceptionally(failure -> new DeleteOutcome.Unknown(UNAVAILABLE));
+                .exceptionally(failure -> new Result.Unknown<>(UNAVAILABLE));
     }
 
-    private static DeleteOutcome deleteOutcome(String name, short errorCode) {
+    static Result<Result.Empty> notFound(String name) {
+        return new Result.Rejected<>(
+                Result.Kind.NOT_FOUND, "consumer group not found: '" + name + "'");
+    }
+
+    private static Result<Result.Empty> deleteOutcome(String name, short errorCode) {
         Errors error = Errors.forCode(errorCode);
         return switch (error) {
-            case NONE -> new DeleteOutcome.Deleted();
-            case GROUP_ID_NOT_FOUND -> new DeleteOutcome.NotFound();
-            case NON_EMPTY_GROUP -> new DeleteOutcome.HasMembers(activeGroupMessage(name));
+            case NONE -> Result.DONE;
+            case GROUP_ID_NOT_FOUND -> notFound(name);
+            case NON_EMPTY_GROUP ->
+                    new Result.Rejected<>(Result.Kind.CONFLICT, activeGroupMessage(name));
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
-                    new DeleteOutcome.Unknown(UNAVAILABLE);
-            default -> new DeleteOutcome.Unknown(error.message());
+                    new Result.Unknown<>(UNAVAILABLE);
+            default -> new Result.Unknown<>(error.message());
         };
     }
 

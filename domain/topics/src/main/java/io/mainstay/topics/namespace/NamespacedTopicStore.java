@@ -3,7 +3,7 @@ package io.mainstay.topics.namespace;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -181,13 +181,16 @@ public final class NamespacedTopicStore implements TopicStore {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         cluster.append(topic, partition, batch, qualify(transaction), minInSync, done);
     }
 
     @Override
     public void appendOrForward(
-            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<Result<AppendedBatch>> done) {
         cluster.appendOrForward(topic, partition, batch, done);
     }
 
@@ -229,7 +232,7 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
-    public CompletableFuture<List<NewRecord.Result>> produce(
+    public CompletableFuture<List<NewRecord.Produced>> produce(
             TopicView topic, List<NewRecord> records) {
         return cluster.produce(topic, records);
     }
@@ -241,7 +244,7 @@ public final class NamespacedTopicStore implements TopicStore {
 
     @Override
     public void truncate(
-            TopicView topic, int partition, long before, Consumer<AppendOutcome> done) {
+            TopicView topic, int partition, long before, Consumer<Result<AppendedBatch>> done) {
         cluster.truncate(topic, partition, before, done);
     }
 

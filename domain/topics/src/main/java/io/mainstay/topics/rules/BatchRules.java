@@ -1,8 +1,9 @@
 package io.mainstay.topics.rules;
 
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.Proposal;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommandCodec;
 
@@ -39,7 +40,7 @@ public final class BatchRules {
     /// they are.
     ///
     /// @param batch from its position to its limit
-    public static @Nullable Rejected validateFraming(ByteBuffer batch) {
+    public static @Nullable Rejected<AppendedBatch> validateFraming(ByteBuffer batch) {
         int bytes = batch.remaining();
         int at = batch.position();
         int length =
@@ -69,8 +70,8 @@ public final class BatchRules {
     ///
     /// @param batch from its position to its limit
     /// @param maxBytes the topic's size limit
-    public static @Nullable Rejected validate(ByteBuffer batch, int maxBytes) {
-        Rejected framing = validateFraming(batch);
+    public static @Nullable Rejected<AppendedBatch> validate(ByteBuffer batch, int maxBytes) {
+        Rejected<AppendedBatch> framing = validateFraming(batch);
         if (framing != null) {
             return framing;
         }
@@ -80,8 +81,8 @@ public final class BatchRules {
             return invalid("Batch has base offset %d (allowed: 0)".formatted(batch.getLong(at)));
         }
         if (bytes > Math.min(maxBytes, MAX_BATCH_BYTES)) {
-            return new Rejected(
-                    Reason.TOO_LARGE,
+            return new Rejected<>(
+                    AppendError.TOO_LARGE,
                     "Batch of %d bytes exceeds the limit of %d (max.message.bytes)"
                             .formatted(bytes, Math.min(maxBytes, MAX_BATCH_BYTES)));
         }
@@ -91,7 +92,7 @@ public final class BatchRules {
         return validateHeader(batch, at);
     }
 
-    private static @Nullable Rejected validateHeader(ByteBuffer batch, int at) {
+    private static @Nullable Rejected<AppendedBatch> validateHeader(ByteBuffer batch, int at) {
         BatchHeader header = BatchHeader.read(batch);
         int count = batch.getInt(at + BatchHeader.COUNT_AT);
         if (count <= 0 || header.lastOffsetDelta() != count - 1) {
@@ -143,11 +144,11 @@ public final class BatchRules {
         batch.putInt(at + BatchHeader.CRC_AT, crc(batch));
     }
 
-    private static Rejected invalid(String message) {
-        return new Rejected(Reason.INVALID, message);
+    private static Rejected<AppendedBatch> invalid(String message) {
+        return new Rejected<>(AppendError.INVALID, message);
     }
 
-    private static Rejected corrupt(String message) {
-        return new Rejected(Reason.CORRUPT, message);
+    private static Rejected<AppendedBatch> corrupt(String message) {
+        return new Rejected<>(AppendError.CORRUPT, message);
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.runtime.LeaderCalls;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -51,7 +51,7 @@ final class AppendForwarder {
     private long queuedBytes;
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Pending(byte[] batch, Consumer<AppendOutcome> done) {}
+    private record Pending(byte[] batch, Consumer<Result<AppendedBatch>> done) {}
 
     private static final class PartitionQueue {
         final long partition;
@@ -85,9 +85,9 @@ final class AppendForwarder {
             int partition,
             ByteBuffer batch,
             @Nullable Hold hold,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         if (!topic.hasPartition(partition)) {
-            done.accept(new Rejected(Reason.NO_PARTITION, "The partition does not exist"));
+            done.accept(new Rejected<>(AppendError.NO_PARTITION, "The partition does not exist"));
             return;
         }
         PartitionRaftGroup group = partitions.servingGroup(topic, partition);
@@ -132,8 +132,9 @@ final class AppendForwarder {
             int partition,
             ByteBuffer batch,
             @Nullable Hold hold,
-            Consumer<AppendOutcome> done) {
-        AppendOutcome invalid = BatchRules.validate(batch, BatchPolicy.of(topic).maxBatchBytes());
+            Consumer<Result<AppendedBatch>> done) {
+        Result<AppendedBatch> invalid =
+                BatchRules.validate(batch, BatchPolicy.of(topic).maxBatchBytes());
         if (invalid != null) {
             done.accept(invalid);
             return;
@@ -142,8 +143,8 @@ final class AppendForwarder {
                 enqueue(topic, partition, new Pending(PartitionRpcs.withHold(hold, batch), done));
         if (queue == null) {
             done.accept(
-                    new Rejected(
-                            Reason.BUSY,
+                    new Rejected<>(
+                            AppendError.BUSY,
                             "More than %d bytes of batches are waiting to be forwarded to their leaders"
                                     .formatted(TopicStore.MAX_QUEUED_BYTES)));
         } else {
@@ -199,7 +200,7 @@ final class AppendForwarder {
     }
 
     private void onResult(
-            PartitionQueue queue, List<Pending> sent, Result<List<AppendOutcome>> result) {
+            PartitionQueue queue, List<Pending> sent, Result<List<AppendReply>> result) {
         List<Pending> ended = new ArrayList<>(sent);
         synchronized (this) {
             if (result instanceof Result.Rejected) {
@@ -210,14 +211,16 @@ final class AppendForwarder {
             ended.forEach(pending -> queuedBytes -= pending.batch.length);
             queue.hasRequest = false;
         }
-        List<AppendOutcome> outcomes =
-                result.orElse(
-                        message ->
-                                Collections.nCopies(
-                                        ended.size(), new Rejected(Reason.NOT_LEADER, message)),
-                        message ->
-                                Collections.nCopies(
-                                        ended.size(), new AppendOutcome.Unknown(message)));
+        List<Result<AppendedBatch>> outcomes =
+                result.map(replies -> replies.stream().map(AppendReply::toResult).toList())
+                        .orElse(
+                                message ->
+                                        Collections.nCopies(
+                                                ended.size(),
+                                                new Rejected<>(AppendError.NOT_LEADER, message)),
+                                message ->
+                                        Collections.nCopies(
+                                                ended.size(), new Result.Unknown<>(message)));
         try {
             for (int i = 0; i < ended.size(); i++) {
                 ended.get(i).done.accept(outcomes.get(i));
@@ -255,14 +258,14 @@ final class AppendForwarder {
                     result -> onChunkResult(end, result));
         }
 
-        private void onChunkResult(int end, Result<List<AppendOutcome>> result) {
-            if (result instanceof Result.Applied<List<AppendOutcome>>(var outcomes)) {
+        private void onChunkResult(int end, Result<List<AppendReply>> result) {
+            if (result instanceof Result.Applied(var outcomes)) {
                 if (outcomes.isEmpty()) {
                     sendFrom(end);
                     return;
                 }
-                if (outcomes.getFirst() instanceof Rejected rejected
-                        && rejected.reason() == Reason.NOT_LEADER
+                if (outcomes.getFirst() instanceof AppendReply.Rejected rejected
+                        && rejected.reason() == AppendError.NOT_LEADER
                         && attempt < MAX_UPLOAD_ATTEMPTS) {
                     new Upload(queue, pending, attempt + 1).sendFrom(0);
                     return;

@@ -1,7 +1,7 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.batch.BatchPolicy;
 import io.mainstay.topics.batch.BatchValidator;
@@ -78,8 +78,8 @@ final class BatchValidationQueue {
             queuedBytes.addAndGet(-bytes);
             done.accept(
                     new Invalid(
-                            new Rejected(
-                                    Reason.BUSY,
+                            new Rejected<>(
+                                    AppendError.BUSY,
                                     "More than %d bytes of batches are waiting for validation"
                                             .formatted(maxQueuedBytes))));
             return;
@@ -161,8 +161,8 @@ final class BatchValidationQueue {
                 LOG.error("A compression codec failed", e);
             }
             return new Invalid(
-                    new Rejected(
-                            BatchValidator.isNodeFault(e) ? Reason.BUSY : Reason.INVALID,
+                    new Rejected<>(
+                            BatchValidator.isNodeFault(e) ? AppendError.BUSY : AppendError.INVALID,
                             "A compression codec failed: " + e));
         }
     }

@@ -1,9 +1,10 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.PayloadStore;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
@@ -167,7 +168,7 @@ final class CompactionScheduler {
         public boolean write(List<ByteBuffer> commands) {
             CompletableFuture<?>[] results = new CompletableFuture<?>[commands.size()];
             for (int i = 0; i < results.length; i++) {
-                CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
+                CompletableFuture<Result<AppendedBatch>> result = new CompletableFuture<>();
                 group.propose(commands.get(i), result::complete);
                 results[i] = result;
             }
@@ -176,7 +177,7 @@ final class CompactionScheduler {
 
         @Override
         public boolean writeLarge(ByteBuffer header, ByteBuffer batch) {
-            CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
+            CompletableFuture<Result<AppendedBatch>> result = new CompletableFuture<>();
             group.proposeLarge(header, batch, result::complete);
             return await(result);
         }
@@ -199,7 +200,7 @@ final class CompactionScheduler {
                 return false;
             }
             for (CompletableFuture<?> result : results) {
-                if (!(result.resultNow() instanceof AppendOutcome.Stored)) {
+                if (!(result.resultNow() instanceof Result.Applied<?>(AppendedBatch.Stored _))) {
                     return false;
                 }
             }

@@ -3,7 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ReadOutcome;
@@ -133,15 +133,14 @@ final class DeadLetterWriter {
                 batch.bytes(),
                 outcome -> {
                     switch (outcome) {
-                        case AppendOutcome.Stored _, AppendOutcome.Duplicate _ ->
-                                written.complete(batch.count());
-                        case AppendOutcome.Rejected(var _, String message, var _) -> {
+                        case Result.Applied(_) -> written.complete(batch.count());
+                        case Result.Rejected(var _, String message) -> {
                             warn(
                                     QualifiedName.of(to.namespace(), origin.group()),
                                     to.name() + ": " + message);
                             written.complete(0);
                         }
-                        case AppendOutcome.Unknown _ -> written.complete(0);
+                        case Result.Unknown<AppendedBatch> _ -> written.complete(0);
                     }
                 });
         return written;

@@ -1,8 +1,9 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.timer.ClusterClock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.state.HeldBatches;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.view.HeldEntry;
@@ -24,7 +25,7 @@ final class DueBatchPoller {
 
     record Due(long partition, HeldEntry entry) {}
 
-    private final Replica<PartitionsMachine, AppendOutcome> replica;
+    private final Replica<PartitionsMachine, Result<AppendedBatch>> replica;
     private final ClusterClock clock;
     private final boolean forCheck;
     private final Function<List<Due>, CompletableFuture<Boolean>> handler;
@@ -38,7 +39,7 @@ final class DueBatchPoller {
     /// @param forCheck whether to poll for checks instead of releases
     /// @param handler called on the apply thread; its result is whether to poll again at once
     DueBatchPoller(
-            Replica<PartitionsMachine, AppendOutcome> replica,
+            Replica<PartitionsMachine, Result<AppendedBatch>> replica,
             ClusterClock clock,
             boolean forCheck,
             Function<List<Due>, CompletableFuture<Boolean>> handler) {

@@ -1,14 +1,14 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.HeapLimit;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -78,9 +78,11 @@ final class ForwardedAppendHandler {
             RaftGroup led,
             long partition,
             List<byte[]> batches,
-            Consumer<Result<List<AppendOutcome>>> done) {
+            Consumer<Result<List<AppendReply>>> done) {
         if (topics.get().isDeleted(partition)) {
-            AppendOutcome deleted = new Rejected(Reason.NO_PARTITION, "The topic was deleted");
+            AppendReply deleted =
+                    AppendReply.of(
+                            new Rejected<>(AppendError.NO_PARTITION, "The topic was deleted"));
             done.accept(new Result.Applied<>(Collections.nCopies(batches.size(), deleted)));
             return;
         }
@@ -93,9 +95,9 @@ final class ForwardedAppendHandler {
             done.accept(LeaderCalls.notLeader(led.id()));
             return;
         }
-        List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<AppendReply>> outcomes = new ArrayList<>();
         for (byte[] batch : batches) {
-            CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+            CompletableFuture<AppendReply> outcome = new CompletableFuture<>();
             outcomes.add(outcome);
             ByteBuffer bytes = ByteBuffer.wrap(batch);
             Hold hold = PartitionRpcs.takeHold(bytes);
@@ -105,7 +107,7 @@ final class ForwardedAppendHandler {
                     TopicView.indexOf(partition),
                     bytes.slice(),
                     hold,
-                    outcome::complete);
+                    result -> outcome.complete(AppendReply.of(result)));
         }
         var _ =
                 CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
@@ -114,15 +116,15 @@ final class ForwardedAppendHandler {
     }
 
     private void onChunk(
-            RaftGroup led, AppendChunk chunk, Consumer<Result<List<AppendOutcome>>> done) {
+            RaftGroup led, AppendChunk chunk, Consumer<Result<List<AppendReply>>> done) {
         Upload upload;
-        Rejected rejected;
+        Rejected<AppendedBatch> rejected;
         synchronized (this) {
             upload = Objects.requireNonNullElseGet(uploads.remove(chunk.upload()), Upload::new);
             rejected = add(upload, chunk);
         }
         if (rejected != null) {
-            done.accept(new Result.Applied<>(List.of(rejected)));
+            done.accept(new Result.Applied<>(List.of(AppendReply.of(rejected))));
         } else if (chunk.last()) {
             ByteBuffer batch = ByteBuffer.allocate(upload.bytes);
             upload.chunks.forEach(batch::put);
@@ -133,16 +135,17 @@ final class ForwardedAppendHandler {
         }
     }
 
-    private @Nullable Rejected add(Upload upload, AppendChunk chunk) {
+    private @Nullable Rejected<AppendedBatch> add(Upload upload, AppendChunk chunk) {
         if (upload.bytes != chunk.position()) {
-            return new Rejected(
-                    Reason.NOT_LEADER, "The partition's leader changed while the batch was sent");
+            return new Rejected<>(
+                    AppendError.NOT_LEADER,
+                    "The partition's leader changed while the batch was sent");
         }
         upload.bytes += chunk.bytes().length;
         if (upload.bytes + uploads.values().stream().mapToLong(other -> other.bytes).sum()
                 > MAX_UPLOAD_BYTES) {
-            return new Rejected(
-                    Reason.BUSY,
+            return new Rejected<>(
+                    AppendError.BUSY,
                     "The partition's leader is receiving more than %d bytes of large batches"
                             .formatted(MAX_UPLOAD_BYTES));
         }

@@ -1,9 +1,10 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.HealthChecks;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.timer.ClockReading;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.state.PartitionsMachine;
@@ -16,7 +17,7 @@ import java.util.function.BiPredicate;
 
 /// Reports held batches that need an operator. A node checks the partitions that it leads.
 record HeldHealthChecks(
-        TopicStore store, ReplicatedService<PartitionsMachine, AppendOutcome> partitions) {
+        TopicStore store, ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions) {
     /// Exceeds the delay that clock skew can cause.
     private static final long OVERDUE_MS = 2 * ClockReading.MAX_SKEW_MS;
 

@@ -2,9 +2,10 @@ package io.mainstay.topics.service;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.Result;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -20,7 +21,7 @@ import java.util.function.ToLongFunction;
 /// Registers the metrics of held batches. A node reports the partitions that it leads.
 record HeldMetrics(
         TopicStore store,
-        ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
+        ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
         MetricRegistry meters) {
 
     void register(LongSupplier released, LongSupplier checks) {
@@ -56,7 +57,7 @@ record HeldMetrics(
                 checks::getAsLong);
     }
 
-    private List<Replica<PartitionsMachine, AppendOutcome>> led() {
+    private List<Replica<PartitionsMachine, Result<AppendedBatch>>> led() {
         return partitions.locals().stream().filter(Replica::isLeader).toList();
     }
 

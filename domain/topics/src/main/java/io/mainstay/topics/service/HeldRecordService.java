@@ -12,7 +12,8 @@ import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecord;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.Hold;
@@ -46,7 +47,7 @@ import java.util.function.IntSupplier;
 /// Thread-safe.
 final class HeldRecordService implements HeldRecords {
     private final TopicStoreService store;
-    private final ReplicatedService<PartitionsMachine, AppendOutcome> partitions;
+    private final ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions;
     private final LeaderCalls leaders;
     private final IntSupplier formatLevel;
     private final Executor reader;
@@ -57,7 +58,7 @@ final class HeldRecordService implements HeldRecords {
     /// @param reader reads batches from disk
     HeldRecordService(
             TopicStoreService store,
-            ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
+            ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
             LeaderCalls leaders,
             @Nullable PeerRpc rpc,
             IntSupplier formatLevel,
@@ -117,7 +118,7 @@ final class HeldRecordService implements HeldRecords {
             int partition,
             ByteBuffer batch,
             Hold hold,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         if (isSupported()) {
             store.forwarder()
                     .append(
@@ -128,8 +129,8 @@ final class HeldRecordService implements HeldRecords {
                             done);
         } else {
             done.accept(
-                    new AppendOutcome.Rejected(
-                            AppendOutcome.Reason.INVALID,
+                    new Result.Rejected<>(
+                            AppendError.INVALID,
                             "Delayed and half messages are unavailable until 'mainstay cluster finalize' completes the upgrade"));
         }
     }
@@ -166,7 +167,7 @@ final class HeldRecordService implements HeldRecords {
     }
 
     CompletableFuture<Outcome> write(int raftGroup, Decide command) {
-        CompletableFuture<Result<AppendOutcome>> written = new CompletableFuture<>();
+        CompletableFuture<Result<Result<AppendedBatch>>> written = new CompletableFuture<>();
         partitions.write(
                 raftGroup,
                 new EncodedCommand(FormatLevel.V0_3, HeldCommandCodec.decide(command), true),
@@ -174,10 +175,10 @@ final class HeldRecordService implements HeldRecords {
         return written.thenApply(HeldRecordService::outcomeOf);
     }
 
-    private static Outcome outcomeOf(Result<AppendOutcome> result) {
+    private static Outcome outcomeOf(Result<Result<AppendedBatch>> result) {
         return result.map(
                         reply ->
-                                reply instanceof AppendOutcome.Stored
+                                reply instanceof Result.Applied(AppendedBatch.Stored _)
                                         ? Outcome.DONE
                                         : Outcome.NOT_HELD)
                 .orElse(_ -> Outcome.UNAVAILABLE, _ -> Outcome.UNKNOWN);

@@ -1,10 +1,11 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.rules.BatchRules;
@@ -79,7 +80,7 @@ final class HeldReleaser {
                 due.entry().status().number(),
                 batch,
                 outcome -> {
-                    boolean stored = outcome instanceof AppendOutcome.Stored;
+                    boolean stored = outcome instanceof Result.Applied(AppendedBatch.Stored _);
                     released.add(stored ? 1 : 0);
                     result.complete(stored);
                 });

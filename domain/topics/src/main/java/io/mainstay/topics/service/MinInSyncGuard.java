@@ -1,10 +1,12 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
@@ -41,8 +43,8 @@ final class MinInSyncGuard {
             long endOffset,
             long sinceNanos,
             Supplier<@Nullable GroupState> reported,
-            AppendOutcome outcome,
-            Consumer<AppendOutcome> done) {}
+            Result<AppendedBatch> outcome,
+            Consumer<Result<AppendedBatch>> done) {}
 
     MinInSyncGuard(RaftGroup group, Clock clock) {
         this.group = group;
@@ -57,8 +59,8 @@ final class MinInSyncGuard {
             TopicView topic,
             IntSupplier inSync,
             Supplier<@Nullable GroupState> reported,
-            Consumer<Consumer<AppendOutcome>> write,
-            Consumer<AppendOutcome> done) {
+            Consumer<Consumer<Result<AppendedBatch>>> write,
+            Consumer<Result<AppendedBatch>> done) {
         long configured = topic.legacy() ? 1 : topic.number(TopicSetting.MIN_INSYNC_REPLICAS);
         int replicas = configured <= 2 ? 0 : group.status().voters().size();
         int required = (int) Math.min(configured, replicas);
@@ -69,8 +71,8 @@ final class MinInSyncGuard {
         int inSyncCount = inSync.getAsInt();
         if (inSyncCount < required) {
             done.accept(
-                    new AppendOutcome.Rejected(
-                            AppendOutcome.Reason.BUSY,
+                    new Result.Rejected<>(
+                            AppendError.BUSY,
                             "Topic '%s' has %d in-sync replicas, below min.insync.replicas (%d)"
                                     .formatted(topic.name(), inSyncCount, required)));
             return;
@@ -79,14 +81,13 @@ final class MinInSyncGuard {
     }
 
     private void onResult(
-            AppendOutcome outcome,
+            Result<AppendedBatch> outcome,
             int required,
             IntSupplier inSync,
             Supplier<@Nullable GroupState> reported,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         GroupStatus status = group.status();
-        if (!(outcome instanceof AppendOutcome.Stored
-                || outcome instanceof AppendOutcome.Duplicate)) {
+        if (!outcome.isApplied()) {
             done.accept(outcome);
         } else if (status.role() != RaftGroup.Role.LEADER) {
             done.accept(inSync.getAsInt() >= required ? outcome : notEnoughReplicas(required));
@@ -166,8 +167,8 @@ final class MinInSyncGuard {
         return 1 + followers >= Math.min(write.replicas(), voters.size());
     }
 
-    private static AppendOutcome notEnoughReplicas(int required) {
-        return new AppendOutcome.Unknown(
+    private static Result<AppendedBatch> notEnoughReplicas(int required) {
+        return new Result.Unknown<>(
                 "The batch is stored on a majority, but on fewer replicas than min.insync.replicas (%d)"
                         .formatted(required));
     }

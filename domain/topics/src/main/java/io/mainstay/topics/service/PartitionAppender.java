@@ -6,8 +6,8 @@ import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.platform.Platform;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore.Leadership;
@@ -87,9 +87,9 @@ final class PartitionAppender {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         producers().onArrival(topic.partitionId(partition), batch);
-        Consumer<Consumer<AppendOutcome>> write =
+        Consumer<Consumer<Result<AppendedBatch>>> write =
                 then ->
                         validate(
                                 topic,
@@ -116,9 +116,9 @@ final class PartitionAppender {
             int partition,
             ByteBuffer batch,
             @Nullable Hold hold,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         int epoch = group.lastLeaderEpoch();
-        BiConsumer<ByteBuffer, Consumer<AppendOutcome>> store =
+        BiConsumer<ByteBuffer, Consumer<Result<AppendedBatch>>> store =
                 (valid, stored) -> {
                     if (hold == null) {
                         write(group, epoch, topic, partition, valid, null, stored);
@@ -188,19 +188,18 @@ final class PartitionAppender {
     }
 
     /// A producer that was fenced meanwhile has no transaction in the partition.
-    private static boolean endsTransaction(AppendOutcome marker) {
-        return marker instanceof AppendOutcome.Stored
-                || marker instanceof AppendOutcome.Duplicate
-                || (marker instanceof AppendOutcome.Rejected rejected
-                        && rejected.reason() == Reason.PRODUCER_FENCED);
+    private static boolean endsTransaction(Result<AppendedBatch> marker) {
+        return marker.isApplied()
+                || (marker instanceof Result.Rejected<AppendedBatch> rejected
+                        && rejected.reason() == AppendError.PRODUCER_FENCED);
     }
 
     private void appendWithMinInSync(
             PartitionRaftGroup group,
             TopicView topic,
             int partition,
-            Consumer<Consumer<AppendOutcome>> write,
-            Consumer<AppendOutcome> done) {
+            Consumer<Consumer<Result<AppendedBatch>>> write,
+            Consumer<Result<AppendedBatch>> done) {
         group.inSyncGuard()
                 .append(
                         topic,
@@ -215,7 +214,7 @@ final class PartitionAppender {
             int partition,
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         DelaySplitter.Result delays =
                 topic.setting(TopicSetting.DELAYED_DELIVERY_ENABLE).equals("true")
                         ? DelaySplitter.split(
@@ -242,11 +241,11 @@ final class PartitionAppender {
             TopicView topic,
             int partition,
             ByteBuffer batch,
-            Consumer<AppendOutcome> done,
-            BiConsumer<ByteBuffer, Consumer<AppendOutcome>> next) {
+            Consumer<Result<AppendedBatch>> done,
+            BiConsumer<ByteBuffer, Consumer<Result<AppendedBatch>>> next) {
         int sentBytes = batch.remaining();
         BatchPolicy policy = BatchPolicy.of(topic);
-        AppendOutcome rejected = BatchRules.validate(batch, policy.maxBatchBytes());
+        Result<AppendedBatch> rejected = BatchRules.validate(batch, policy.maxBatchBytes());
         if (rejected != null) {
             done.accept(rejected);
             return;
@@ -266,7 +265,8 @@ final class PartitionAppender {
                 });
     }
 
-    private Consumer<AppendOutcome> countingGrowth(int bytes, Consumer<AppendOutcome> done) {
+    private Consumer<Result<AppendedBatch>> countingGrowth(
+            int bytes, Consumer<Result<AppendedBatch>> done) {
         if (bytes <= 0) {
             return done;
         }
@@ -277,17 +277,18 @@ final class PartitionAppender {
         };
     }
 
-    private static AppendOutcome.Rejected notLeaderRejection(TopicView topic, int partition) {
+    private static Result.Rejected<AppendedBatch> notLeaderRejection(
+            TopicView topic, int partition) {
         return topic.hasPartition(partition)
-                ? new AppendOutcome.Rejected(
-                        Reason.NOT_LEADER, "This node is not the leader of the partition")
-                : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
+                ? new Result.Rejected<>(
+                        AppendError.NOT_LEADER, "This node is not the leader of the partition")
+                : new Result.Rejected<>(AppendError.NO_PARTITION, "The partition does not exist");
     }
 
     /// Held records have no offsets yet, and a response has only one for the whole batch.
-    private static AppendOutcome withoutOffset(AppendOutcome outcome) {
-        return outcome instanceof AppendOutcome.Stored stored
-                ? new AppendOutcome.Stored(-1, stored.startOffset())
+    private static Result<AppendedBatch> withoutOffset(Result<AppendedBatch> outcome) {
+        return outcome instanceof Result.Applied(AppendedBatch.Stored stored)
+                ? new Result.Applied<>(new AppendedBatch.Stored(-1, stored.startOffset()))
                 : outcome;
     }
 
@@ -297,7 +298,7 @@ final class PartitionAppender {
             ByteBuffer batch,
             @Nullable DeferredBatch deferred,
             @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         PartitionRaftGroup group = partitions.ledGroup(topic, partition);
         if (group == null) {
             done.accept(notLeaderRejection(topic, partition));
@@ -320,7 +321,7 @@ final class PartitionAppender {
             int partition,
             ByteBuffer batch,
             @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         group.append(
                 topic.partitionId(partition),
                 leaderEpoch,

@@ -3,7 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -34,7 +34,7 @@ final class PartitionOffsetFetcher {
     /// The ticks between two refreshes of a cache that is not being read.
     private static final int IDLE_REFRESH_TICKS = 5;
 
-    private final ReplicatedService<PartitionsMachine, AppendOutcome> service;
+    private final ReplicatedService<PartitionsMachine, Result<AppendedBatch>> service;
     private final Supplier<TopicsView> topics;
     private final DelayScheduler delays;
     private final IntSupplier formatLevel;
@@ -47,7 +47,7 @@ final class PartitionOffsetFetcher {
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(null);
 
     PartitionOffsetFetcher(
-            ReplicatedService<PartitionsMachine, AppendOutcome> service,
+            ReplicatedService<PartitionsMachine, Result<AppendedBatch>> service,
             Supplier<TopicsView> topics,
             DelayScheduler delays,
             IntSupplier formatLevel) {

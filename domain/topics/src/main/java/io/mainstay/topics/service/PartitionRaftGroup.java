@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
@@ -10,10 +12,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
-import io.mainstay.topics.api.AppendOutcome.Unknown;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.command.DeferredBatch;
 import io.mainstay.topics.command.HeldCommandCodec;
@@ -43,13 +43,13 @@ final class PartitionRaftGroup implements AutoCloseable {
     private final ServiceRuntime runtime;
     private final RaftGroup group;
     private final PartitionsMachine machine;
-    private final CommandBatcher<AppendOutcome> commands;
-    private final Replica<PartitionsMachine, AppendOutcome> replica;
+    private final CommandBatcher<Result<AppendedBatch>> commands;
+    private final Replica<PartitionsMachine, Result<AppendedBatch>> replica;
     private final MinInSyncGuard inSyncGuard;
     private final Collection<MinInSyncGuard> stoppedGuards;
 
     PartitionRaftGroup(
-            Replica<PartitionsMachine, AppendOutcome> replica,
+            Replica<PartitionsMachine, Result<AppendedBatch>> replica,
             ServiceRuntime runtime,
             Clock clock,
             Collection<MinInSyncGuard> stoppedGuards) {
@@ -117,14 +117,14 @@ final class PartitionRaftGroup implements AutoCloseable {
     }
 
     /// Submits a command on behalf of a client.
-    void submit(ByteBuffer command, boolean freeing, Consumer<AppendOutcome> done) {
+    void submit(ByteBuffer command, boolean freeing, Consumer<Result<AppendedBatch>> done) {
         commands.submit(PartitionCommandCodec.LEVEL, command, freeing, done);
     }
 
     /// Appends a transaction marker, also when the disk is full.
     ///
     /// @param transaction its number, or 0 if it has none
-    void appendMarker(ByteBuffer append, long transaction, Consumer<AppendOutcome> done) {
+    void appendMarker(ByteBuffer append, long transaction, Consumer<Result<AppendedBatch>> done) {
         if (transaction == 0) {
             submit(append, true, done);
         } else {
@@ -145,7 +145,7 @@ final class PartitionRaftGroup implements AutoCloseable {
             ByteBuffer batch,
             boolean logAppendTime,
             @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         long status = group.timeMs();
         if (batch.remaining() > BatchRules.MAX_SMALL_BYTES) {
             appendLarge(partition, leaderEpoch, batch, logAppendTime, checks, done);
@@ -174,11 +174,11 @@ final class PartitionRaftGroup implements AutoCloseable {
             ByteBuffer batch,
             boolean logAppendTime,
             @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         if (!group.acceptsLargeCommands()) {
             done.accept(
-                    new Rejected(
-                            Reason.TOO_LARGE,
+                    new Rejected<>(
+                            AppendError.TOO_LARGE,
                             "Batch of %d bytes exceeds the limit that applies until 'mainstay cluster finalize' completes the upgrade: %d"
                                     .formatted(batch.remaining(), BatchRules.MAX_SMALL_BYTES)));
             return;
@@ -214,7 +214,7 @@ final class PartitionRaftGroup implements AutoCloseable {
             ByteBuffer original,
             DeferredBatch deferred,
             @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         SequenceCheck check = checks == null ? SequenceCheck.ANY_START : checks.sequence();
         if (HeldCommandCodec.deferBytes(deferred) <= CommandBatcher.MAX_SMALL_COMMAND_BYTES) {
             commands.submit(
@@ -235,7 +235,8 @@ final class PartitionRaftGroup implements AutoCloseable {
     }
 
     /// Appends the copy of a held batch, which must not be modified afterwards.
-    void release(long partition, long number, ByteBuffer batch, Consumer<AppendOutcome> done) {
+    void release(
+            long partition, long number, ByteBuffer batch, Consumer<Result<AppendedBatch>> done) {
         boolean large = batch.remaining() > BatchRules.MAX_SMALL_BYTES;
         ByteBuffer append =
                 PartitionCommandCodec.append(
@@ -253,12 +254,13 @@ final class PartitionRaftGroup implements AutoCloseable {
     }
 
     /// Like [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES]. The batch is not copied.
-    void proposeLarge(ByteBuffer commandHeader, ByteBuffer batch, Consumer<AppendOutcome> done) {
+    void proposeLarge(
+            ByteBuffer commandHeader, ByteBuffer batch, Consumer<Result<AppendedBatch>> done) {
         commands.proposeWithPayload(PartitionCommandCodec.LEVEL, commandHeader, batch, done);
     }
 
     /// Like [#propose], but accepted even when the disk is full.
-    void proposeFreeing(ByteBuffer command, Consumer<AppendOutcome> done) {
+    void proposeFreeing(ByteBuffer command, Consumer<Result<AppendedBatch>> done) {
         commands.proposeFreeing(PartitionCommandCodec.LEVEL, command, done);
     }
 
@@ -269,24 +271,24 @@ final class PartitionRaftGroup implements AutoCloseable {
     }
 
     /// Proposes a command that this node issues as leader. It is not forwarded.
-    void propose(ByteBuffer command, Consumer<AppendOutcome> done) {
+    void propose(ByteBuffer command, Consumer<Result<AppendedBatch>> done) {
         commands.propose(PartitionCommandCodec.LEVEL, command, done);
     }
 
-    private static final class FailureMapper implements FailureReplyFactory<AppendOutcome> {
+    private static final class FailureMapper implements FailureReplyFactory<Result<AppendedBatch>> {
 
         @Override
-        public AppendOutcome rejected(ProposalOutcome.Rejected rejected) {
-            return new Rejected(
+        public Result<AppendedBatch> rejected(ProposalOutcome.Rejected rejected) {
+            return new Rejected<>(
                     rejected.reason() == ProposalOutcome.Reason.NOT_LEADER
-                            ? Reason.NOT_LEADER
-                            : Reason.BUSY,
+                            ? AppendError.NOT_LEADER
+                            : AppendError.BUSY,
                     rejected.message());
         }
 
         @Override
-        public AppendOutcome unknown(String message) {
-            return new Unknown(message);
+        public Result<AppendedBatch> unknown(String message) {
+            return new Result.Unknown<>(message);
         }
     }
 

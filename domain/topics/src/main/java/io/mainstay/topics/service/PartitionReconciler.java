@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.PartitionCommandCodec;
@@ -75,7 +76,7 @@ final class PartitionReconciler {
             group.proposeFreeing(
                     command,
                     outcome -> {
-                        if (!(outcome instanceof AppendOutcome.Stored)) {
+                        if (!(outcome instanceof Result.Applied(AppendedBatch.Stored _))) {
                             requestReconcile();
                         }
                     });

@@ -7,7 +7,6 @@ import io.mainstay.common.codec.Tag;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.Query;
-import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.Hold;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
@@ -85,18 +84,16 @@ final class PartitionRpcs {
     @Encoded
     record TimeRequest(long partition, long timeMs) {}
 
-    static final FieldCodec<AppendOutcome> OUTCOME = FieldCodec.of(AppendOutcome.class);
-
     /// Returns one outcome for each batch.
-    static final RpcMethod<AppendRequest, List<AppendOutcome>> APPEND =
+    static final RpcMethod<AppendRequest, List<AppendReply>> APPEND =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_APPEND,
                     APPEND_TIMEOUT_MS,
                     FieldCodec.of(AppendRequest.class),
-                    OUTCOME.list());
+                    AppendReply.CODEC.list());
 
     /// Returns the batch's outcome, or none to request the next chunk.
-    static final RpcMethod<AppendChunk, List<AppendOutcome>> APPEND_CHUNK =
+    static final RpcMethod<AppendChunk, List<AppendReply>> APPEND_CHUNK =
             new RpcMethod<>(
                     RpcMethod.Numbers.TOPIC_APPEND_CHUNK,
                     APPEND_TIMEOUT_MS,

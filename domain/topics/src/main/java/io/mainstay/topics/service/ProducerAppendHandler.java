@@ -1,11 +1,12 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.StoreMemory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
@@ -57,7 +58,7 @@ final class ProducerAppendHandler {
     /// Appends a batch to its partition.
     interface Writer {
         /// @param checks `null` for a batch without a producer, and below format level 5
-        void write(ByteBuffer batch, @Nullable Checks checks, Consumer<AppendOutcome> done);
+        void write(ByteBuffer batch, @Nullable Checks checks, Consumer<Result<AppendedBatch>> done);
     }
 
     private record Key(Producer producer, long partition) {}
@@ -67,7 +68,7 @@ final class ProducerAppendHandler {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             Writer writer,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
 
         Pending copied() {
             ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
@@ -123,7 +124,7 @@ final class ProducerAppendHandler {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             Writer writer,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         BatchHeader header = BatchHeader.read(batch);
         if (!header.hasProducer() && !header.isTransactional()) {
             writer.write(batch, null, done);
@@ -134,8 +135,8 @@ final class ProducerAppendHandler {
             write(new Pending(key, batch, null, writer, done), 0);
         } else if (transaction == null) {
             done.accept(
-                    new Rejected(
-                            Reason.NO_TRANSACTION,
+                    new Rejected<>(
+                            AppendError.NO_TRANSACTION,
                             "The batch is transactional, but has no transactional id"));
         } else {
             admit(new Pending(key, batch, transaction, writer, done), transaction);
@@ -210,26 +211,26 @@ final class ProducerAppendHandler {
         }
     }
 
-    private static Rejected rejection(ProducerTransactions.Reason reason) {
+    private static Rejected<AppendedBatch> rejection(ProducerTransactions.Reason reason) {
         return switch (reason) {
             case FENCED ->
-                    new Rejected(
-                            Reason.PRODUCER_FENCED,
+                    new Rejected<>(
+                            AppendError.PRODUCER_FENCED,
                             "The producer is fenced, or its transaction has ended or timed out");
             case UNKNOWN_PRODUCER ->
-                    new Rejected(
-                            Reason.UNKNOWN_PRODUCER,
+                    new Rejected<>(
+                            AppendError.UNKNOWN_PRODUCER,
                             "The producer id does not belong to the transactional id");
             case WRONG_STATE ->
-                    new Rejected(
-                            Reason.NO_TRANSACTION,
+                    new Rejected<>(
+                            AppendError.NO_TRANSACTION,
                             "The partition was not added to the transaction");
             case BUSY ->
-                    new Rejected(
-                            Reason.CONCURRENT_TRANSACTION,
+                    new Rejected<>(
+                            AppendError.CONCURRENT_TRANSACTION,
                             "The previous transaction is being completed");
             case NOT_COORDINATOR, UNAVAILABLE, TOO_MANY_IDS ->
-                    new Rejected(Reason.BUSY, "The transaction cannot be verified now");
+                    new Rejected<>(AppendError.BUSY, "The transaction cannot be verified now");
         };
     }
 
@@ -249,7 +250,7 @@ final class ProducerAppendHandler {
                         : lowest != null && lowest == sequence
                                 ? SequenceCheck.ANY_START
                                 : SequenceCheck.STRICT;
-        Consumer<AppendOutcome> done = pending.done;
+        Consumer<Result<AppendedBatch>> done = pending.done;
         pending.writer.write(
                 pending.batch,
                 new Checks(transaction, check),
@@ -257,28 +258,29 @@ final class ProducerAppendHandler {
                     if (outcome instanceof Rejected) {
                         remotelyVerified.remove(key.producer.id(), key.partition);
                     }
-                    if (outcome instanceof Rejected rejected
-                            && rejected.reason() == Reason.TOO_MANY_PRODUCERS) {
+                    if (outcome instanceof Rejected<AppendedBatch> rejected
+                            && rejected.reason() == AppendError.TOO_MANY_PRODUCERS) {
                         done.accept(tooManyProducers());
                         return;
                     }
-                    if (outcome instanceof Rejected(Reason reason, String message, var _)
-                            && reason == Reason.NOT_FIRST_BATCH) {
+                    if (outcome instanceof Rejected(var reason, String message)
+                            && reason == AppendError.NOT_FIRST_BATCH) {
                         if (startsAtZero) {
-                            done.accept(new Rejected(Reason.SEQUENCE_GAP, message));
+                            done.accept(new Rejected<>(AppendError.SEQUENCE_GAP, message));
                             return;
                         }
                         onRejectedStart(key, sequence);
-                    } else if (lowest != null && outcome instanceof AppendOutcome.Stored) {
+                    } else if (lowest != null
+                            && outcome instanceof Result.Applied(AppendedBatch.Stored _)) {
                         rejectedStarts.remove(key);
                     }
                     done.accept(outcome);
                 });
     }
 
-    private Rejected tooManyProducers() {
-        return new Rejected(
-                Reason.TOO_MANY_PRODUCERS,
+    private Rejected<AppendedBatch> tooManyProducers() {
+        return new Rejected<>(
+                AppendError.TOO_MANY_PRODUCERS,
                 "New producer rejected: %s take their whole share of memory.state-bytes (%,d). Reuse producers, lower %s, or give every node a larger heap"
                         .formatted(
                                 memory.kind().contents(),

@@ -1,7 +1,8 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.platform.Clock;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
@@ -85,8 +86,8 @@ final class RetentionEnforcer {
         }
     }
 
-    private static void onTruncated(TopicView topic, AppendOutcome outcome) {
-        if (!(outcome instanceof AppendOutcome.Stored)) {
+    private static void onTruncated(TopicView topic, Result<AppendedBatch> outcome) {
+        if (!(outcome instanceof Result.Applied(AppendedBatch.Stored _))) {
             LOG.debug(
                     "Topic '{}': deleting expired records failed and will be retried: {}",
                     topic.name(),

@@ -1,11 +1,12 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.Result;
 import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.ProducerTransactionRpcs;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 
 /// The replicated services of this domain in the data raft groups.
 record TopicServices(
-        ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
+        ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
         ReplicatedService<ConsumerGroupsMachine, Boolean> consumerGroups,
         ReplicatedService<ProducerTransactionsMachine, Outcome> producers,
         ReplicatedService<SharesMachine, Boolean> shares,
@@ -42,7 +43,7 @@ record TopicServices(
                                                 id ->
                                                         TopicStorageClass.of(
                                                                 topics.get().topicOf(id))))
-                        .replies(PartitionRpcs.OUTCOME)
+                        .replies(AppendReply.RESULT_CODEC)
                         .query(PartitionRpcs.OFFSETS)
                         .query(HeldRpcs.LIST)
                         .query(HeldRpcs.COUNTS)

@@ -16,8 +16,8 @@ import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.NewRecord;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
@@ -114,7 +114,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             RaftGroups hosted,
             TopicsMachine topics,
             IntSupplier formatLevel,
-            ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
+            ReplicatedService<PartitionsMachine, Result<AppendedBatch>> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
             ReplicaTracker replicas,
             GroupProvisioner provisioner,
@@ -379,13 +379,16 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
-            Consumer<AppendOutcome> done) {
+            Consumer<Result<AppendedBatch>> done) {
         appender.append(topic, partition, batch, transaction, minInSync, done);
     }
 
     @Override
     public void appendOrForward(
-            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<Result<AppendedBatch>> done) {
         forwarder.append(topic, partition, batch, null, done);
     }
 
@@ -463,7 +466,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<List<NewRecord.Result>> produce(
+    public CompletableFuture<List<NewRecord.Produced>> produce(
             TopicView topic, List<NewRecord> records) {
         return new RecordProducer(this, topic, records, this::submit).start();
     }
@@ -521,12 +524,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public void truncate(
-            TopicView topic, int partition, long before, Consumer<AppendOutcome> done) {
+            TopicView topic, int partition, long before, Consumer<Result<AppendedBatch>> done) {
         PartitionRaftGroup group = ledGroup(topic, partition);
         if (group == null) {
             done.accept(
-                    new AppendOutcome.Rejected(
-                            Reason.NOT_LEADER, "This node is not the leader of the partition"));
+                    new Result.Rejected<>(
+                            AppendError.NOT_LEADER,
+                            "This node is not the leader of the partition"));
             return;
         }
         group.submit(

@@ -1,9 +1,10 @@
 package io.mainstay.topics.state;
 
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Duplicate;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Duplicate;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
@@ -24,38 +25,38 @@ final class OvertakenAppendGuard {
     ///
     /// @param producer `null` if the partition does not know it
     /// @param start the partition's oldest offset
-    static @Nullable AppendOutcome rejection(
+    static @Nullable Result<AppendedBatch> rejection(
             @Nullable ProducerState producer, CheckedAppend checked, long start) {
         BatchHeader header = checked.append().header();
         boolean marker = checked.append().end() != TransactionEnd.NONE;
         if (producer == null && checked.check() == SequenceCheck.KNOWN_PRODUCER) {
-            return new Rejected(Reason.TOO_MANY_PRODUCERS, "No memory for a new producer");
+            return new Rejected<>(AppendError.TOO_MANY_PRODUCERS, "No memory for a new producer");
         }
         if (producer == null) {
             return !marker && checked.check() == SequenceCheck.STRICT && header.sequence() != 0
-                    ? new Rejected(
-                            Reason.NOT_FIRST_BATCH,
+                    ? new Rejected<>(
+                            AppendError.NOT_FIRST_BATCH,
                             "The first batch of producer %d in this partition has sequence number %d, not 0"
                                     .formatted(header.producerId(), header.sequence()))
                     : null;
         }
         boolean ended = checked.transaction() != 0 && checked.transaction() <= producer.lastMarker;
         if (marker) {
-            return ended ? new Duplicate(-1, start) : null;
+            return ended ? new Result.Applied<>(new Duplicate(-1, start)) : null;
         }
         if (header.producerEpoch() < producer.epoch || producer.duplicateOf(header) != null) {
             return null;
         }
         if (ended) {
             // The leader saw the transaction open. It verifies the producer's retry again.
-            return new Rejected(
-                    Reason.CONCURRENT_TRANSACTION,
+            return new Rejected<>(
+                    AppendError.CONCURRENT_TRANSACTION,
                     "The transaction of producer %d ended while the batch was in flight"
                             .formatted(producer.id));
         }
         return producer.transactionStartOffset >= 0 && !header.isTransactional()
-                ? new Rejected(
-                        Reason.OUTSIDE_TRANSACTION,
+                ? new Rejected<>(
+                        AppendError.OUTSIDE_TRANSACTION,
                         "Producer %d has an open transaction in this partition, but the batch is not transactional"
                                 .formatted(producer.id))
                 : null;

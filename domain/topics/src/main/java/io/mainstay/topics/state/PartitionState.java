@@ -1,15 +1,16 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Duplicate;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
-import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Duplicate;
+import io.mainstay.topics.api.AppendedBatch.Stored;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.api.ProducerExpiration;
 import io.mainstay.topics.command.BatchHeader;
@@ -85,8 +86,8 @@ final class PartitionState {
         this.compactedPrefix = new CompactedPrefix(store);
     }
 
-    AppendOutcome append(long timeMs, Append append) {
-        AppendOutcome earlyOutcome =
+    Result<AppendedBatch> append(long timeMs, Append append) {
+        Result<AppendedBatch> earlyOutcome =
                 append.header().hasProducer()
                         ? updateProducer(timeMs, append, SequenceCheck.ANY_START, end)
                         : null;
@@ -94,10 +95,10 @@ final class PartitionState {
     }
 
     /// @param checked its batch must have a producer id
-    AppendOutcome append(long timeMs, CheckedAppend checked) {
+    Result<AppendedBatch> append(long timeMs, CheckedAppend checked) {
         Append append = checked.append();
         long producerId = append.header().producerId();
-        AppendOutcome earlyOutcome = admit(timeMs, checked, end);
+        Result<AppendedBatch> earlyOutcome = admit(timeMs, checked, end);
         if (earlyOutcome != null) {
             return earlyOutcome;
         }
@@ -110,24 +111,25 @@ final class PartitionState {
 
     /// Consumes the sequence numbers of a batch with held records. Returns the outcome if it must not
     /// be stored.
-    @Nullable AppendOutcome admit(long timeMs, Defer defer) {
+    @Nullable Result<AppendedBatch> admit(long timeMs, Defer defer) {
         Append original = new Append(id, 0, TransactionEnd.NONE, 0, 0, defer.header());
         return defer.header().hasProducer()
                 ? admit(timeMs, new CheckedAppend(original, 0, defer.check()), -1)
                 : null;
     }
 
-    private @Nullable AppendOutcome admit(long timeMs, CheckedAppend checked, long baseOffset) {
+    private @Nullable Result<AppendedBatch> admit(
+            long timeMs, CheckedAppend checked, long baseOffset) {
         expireProducers(timeMs);
         ProducerState producer = producers.get(checked.append().header().producerId());
-        AppendOutcome overtaken = OvertakenAppendGuard.rejection(producer, checked, start);
+        Result<AppendedBatch> overtaken = OvertakenAppendGuard.rejection(producer, checked, start);
         return overtaken != null
                 ? overtaken
                 : updateProducer(timeMs, checked.append(), checked.check(), baseOffset);
     }
 
     /// Appends a batch without checking its producer.
-    AppendOutcome store(long timeMs, Append append) {
+    Result<AppendedBatch> store(long timeMs, Append append) {
         BatchHeader header = append.header();
         long base = end;
         int latestEpoch = epochs.length == 0 ? -1 : (int) epochs[epochs.length - 2];
@@ -143,12 +145,12 @@ final class PartitionState {
                 append.bytes(),
                 header.maxTimestampMs() < 0 ? timeMs : header.maxTimestampMs());
         end = base + header.lastOffsetDelta() + 1;
-        return new Stored(base, start);
+        return new Result.Applied<>(new Stored(base, start));
     }
 
     /// Updates the producer's state from a batch. Returns the outcome if the batch must not be
     /// stored, otherwise `null`.
-    private @Nullable AppendOutcome updateProducer(
+    private @Nullable Result<AppendedBatch> updateProducer(
             long timeMs, Append append, SequenceCheck check, long baseOffset) {
         expireProducers(timeMs);
         BatchHeader header = append.header();
@@ -173,15 +175,15 @@ final class PartitionState {
             boolean checksSequence = check != SequenceCheck.NONE;
             Long before = checksSequence ? producer.duplicateOf(header) : null;
             if (before != null) {
-                return new Duplicate(before, start);
+                return new Result.Applied<>(new Duplicate(before, start));
             }
             switch (checksSequence ? producer.order(header) : ProducerState.Order.NEXT) {
                 case FENCED -> {
                     return fenced(header, producer);
                 }
                 case GAP -> {
-                    return new Rejected(
-                            Reason.SEQUENCE_GAP,
+                    return new Rejected<>(
+                            AppendError.SEQUENCE_GAP,
                             "Out-of-order sequence for producer %d: %d is not the next sequence number"
                                     .formatted(header.producerId(), header.sequence()));
                 }
@@ -198,9 +200,9 @@ final class PartitionState {
         return null;
     }
 
-    private static Rejected fenced(BatchHeader header, ProducerState producer) {
-        return new Rejected(
-                Reason.PRODUCER_FENCED,
+    private static Rejected<AppendedBatch> fenced(BatchHeader header, ProducerState producer) {
+        return new Rejected<>(
+                AppendError.PRODUCER_FENCED,
                 "Producer %d is fenced: its current epoch is %d, but the batch has epoch %d"
                         .formatted(header.producerId(), producer.epoch, header.producerEpoch()));
     }

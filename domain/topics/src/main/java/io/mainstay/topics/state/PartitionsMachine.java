@@ -1,16 +1,17 @@
 package io.mainstay.topics.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.kernel.tier.TieredMachine;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
-import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Stored;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommand.Append;
@@ -53,7 +54,7 @@ import java.util.zip.CRC32C;
 /// raft log on disk) and are read back through the group's payload store. Each partition has an
 /// index from offsets to payload addresses, which are byte positions within the group's entries.
 public final class PartitionsMachine
-        implements StateMachine<PartitionCommand, AppendOutcome>, TieredMachine {
+        implements StateMachine<PartitionCommand, Result<AppendedBatch>>, TieredMachine {
 
     /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.
     private static final long CACHED_TAIL_BYTES = 1 << 20;
@@ -65,8 +66,9 @@ public final class PartitionsMachine
     private static final long HELD_STORAGE_CLASS = (1L << 32) - 1;
 
     private static final int SNAPSHOT_VERSION = WITH_HELD_BATCHES;
-    private static final Rejected NOT_HELD = new Rejected(Reason.INVALID, "The batch is not held");
-    private static final Stored DONE = new Stored(-1, -1);
+    private static final Rejected<AppendedBatch> NOT_HELD =
+            new Rejected<>(AppendError.INVALID, "The batch is not held");
+    private static final Result<AppendedBatch> DONE = new Result.Applied<>(new Stored(-1, -1));
 
     private final BlockStore store;
     private final LongUnaryOperator storageClasses;
@@ -227,14 +229,15 @@ public final class PartitionsMachine
     }
 
     @Override
-    public Applied<AppendOutcome> apply(long offset, long timeMs, PartitionCommand command) {
+    public Applied<Result<AppendedBatch>> apply(
+            long offset, long timeMs, PartitionCommand command) {
         if (timeMs < producersIdleSinceMs) {
             producersIdleSinceMs = timeMs;
         }
         return Applied.of(apply(timeMs, command));
     }
 
-    private AppendOutcome apply(long timeMs, PartitionCommand command) {
+    private Result<AppendedBatch> apply(long timeMs, PartitionCommand command) {
         return switch (command) {
             case Append append -> append(append.partition(), p -> p.append(timeMs, append));
             case CheckedAppend checked ->
@@ -268,11 +271,11 @@ public final class PartitionsMachine
             case Truncate(long id, long from) -> {
                 PartitionState partition = partitions.get(id);
                 if (partition == null) {
-                    yield new Rejected(Reason.NO_PARTITION, "The partition does not exist");
+                    yield new Rejected<>(AppendError.NO_PARTITION, "The partition does not exist");
                 }
                 partition.truncate(from);
                 changed.add(id);
-                yield new Stored(partition.start(), partition.start());
+                yield new Result.Applied<>(new Stored(partition.start(), partition.start()));
             }
             case ExpireProducers(long idleMs) -> {
                 partitions.values().stream()
@@ -307,17 +310,18 @@ public final class PartitionsMachine
         }
     }
 
-    private AppendOutcome append(long id, Function<PartitionState, AppendOutcome> append) {
+    private Result<AppendedBatch> append(
+            long id, Function<PartitionState, Result<AppendedBatch>> append) {
         PartitionState partition = partitions.get(id);
         if (partition == null) {
-            return new Rejected(Reason.NO_PARTITION, "The partition does not exist");
+            return new Rejected<>(AppendError.NO_PARTITION, "The partition does not exist");
         }
         changed.add(id);
         return append.apply(partition);
     }
 
-    private AppendOutcome defer(long timeMs, PartitionState partition, Defer defer) {
-        AppendOutcome earlyOutcome = partition.admit(timeMs, defer);
+    private Result<AppendedBatch> defer(long timeMs, PartitionState partition, Defer defer) {
+        Result<AppendedBatch> earlyOutcome = partition.admit(timeMs, defer);
         if (earlyOutcome != null) {
             return earlyOutcome;
         }
@@ -329,10 +333,10 @@ public final class PartitionsMachine
         for (HeldPart part : defer.parts()) {
             number = batches.add(timeMs, part);
         }
-        return new Stored(number, partition.start());
+        return new Result.Applied<>(new Stored(number, partition.start()));
     }
 
-    private AppendOutcome decide(long timeMs, Decide decide) {
+    private Result<AppendedBatch> decide(long timeMs, Decide decide) {
         HeldBatches batches = held.get(decide.partition());
         if (batches == null || !batches.decide(timeMs, decide)) {
             return NOT_HELD;
@@ -342,11 +346,11 @@ public final class PartitionsMachine
         return DONE;
     }
 
-    private static AppendOutcome applyCompactionStep(
+    private static Result<AppendedBatch> applyCompactionStep(
             @Nullable PartitionState partition, Predicate<PartitionState> step) {
         return partition != null && step.test(partition)
                 ? DONE
-                : new Rejected(Reason.NO_PARTITION, "The compaction pass was aborted");
+                : new Rejected<>(AppendError.NO_PARTITION, "The compaction pass was aborted");
     }
 
     @Override

@@ -6,7 +6,8 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -145,12 +146,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 outcome -> done.accept(outcome(outcome)));
     }
 
-    private static PublishOutcome outcome(AppendOutcome outcome) {
+    private static PublishOutcome outcome(Result<AppendedBatch> outcome) {
         return switch (outcome) {
-            case AppendOutcome.Stored _, AppendOutcome.Duplicate _ -> PublishOutcome.CONFIRMED;
-            case AppendOutcome.Unknown _ -> PublishOutcome.FAILED;
-            case AppendOutcome.Rejected rejected ->
-                    switch (rejected.reason()) {
+            case Result.Applied(_) -> PublishOutcome.CONFIRMED;
+            case Result.Unknown<AppendedBatch> _ -> PublishOutcome.FAILED;
+            case Result.Rejected<AppendedBatch> rejected ->
+                    switch (AppendError.of(rejected.reason())) {
                         case INVALID, INVALID_TIMESTAMP, TOO_LARGE, CORRUPT, NO_PARTITION ->
                                 PublishOutcome.REJECTED;
                         case NOT_LEADER,

@@ -2,9 +2,11 @@ package io.mainstay.topics.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.RecordError;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.common.Result.Rejected;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.InvalidRecords;
+import io.mainstay.topics.api.InvalidRecords.RecordError;
 import io.mainstay.topics.batch.BatchValidator.Invalid;
 import io.mainstay.topics.batch.BatchValidator.Result;
 import io.mainstay.topics.batch.BatchValidator.Valid;
@@ -96,13 +98,13 @@ class BatchValidatorTest {
     }
 
     private static Result validate(ByteBuffer batch, BatchPolicy policy) {
-        Rejected rejected = BatchRules.validate(batch, policy.maxBatchBytes());
+        Rejected<AppendedBatch> rejected = BatchRules.validate(batch, policy.maxBatchBytes());
         return rejected == null
                 ? BatchValidator.validate(batch, policy, NOW)
                 : new Invalid(rejected);
     }
 
-    private static Rejected rejected(ByteBuffer batch, BatchPolicy policy) {
+    private static Rejected<AppendedBatch> rejected(ByteBuffer batch, BatchPolicy policy) {
         Result result = validate(batch, policy);
         assertThat(result).isInstanceOf(Invalid.class);
         return ((Invalid) result).rejection();
@@ -179,7 +181,8 @@ class BatchValidatorTest {
                         compressed(codec, 2, three, 1),
                         compressed(codec, 4, three, 1),
                         compressed(codec, Integer.MAX_VALUE, three, 1))) {
-            assertThat(rejected(batch, DEFAULT).reason()).isEqualTo(Reason.INVALID);
+            assertThat(AppendError.of(rejected(batch, DEFAULT).reason()))
+                    .isEqualTo(AppendError.INVALID);
         }
     }
 
@@ -187,7 +190,8 @@ class BatchValidatorTest {
     void headersAreCheckedWithKafkasErrors() {
         SimpleRecord record = new SimpleRecord(NOW, null, new byte[9]);
         ByteBuffer flipped = batch(CompressionType.NONE, record).put(70, (byte) 1);
-        assertThat(rejected(flipped, DEFAULT).reason()).isEqualTo(Reason.CORRUPT);
+        assertThat(AppendError.of(rejected(flipped, DEFAULT).reason()))
+                .isEqualTo(AppendError.CORRUPT);
 
         for (ByteBuffer batch :
                 List.of(
@@ -196,7 +200,8 @@ class BatchValidatorTest {
                         batch(CompressionType.NONE, record).putShort(21, (short) 0x30),
                         batch(CompressionType.NONE, record).putShort(21, (short) 5),
                         batch(CompressionType.NONE, record).limit(65))) {
-            assertThat(rejected(sealed(batch), DEFAULT).reason()).isEqualTo(Reason.INVALID);
+            assertThat(AppendError.of(rejected(sealed(batch), DEFAULT).reason()))
+                    .isEqualTo(AppendError.INVALID);
         }
     }
 
@@ -204,14 +209,14 @@ class BatchValidatorTest {
     void recordsWithoutKeysOrOutsideTheTimestampBoundsAreReported() {
         BatchPolicy strict = new BatchPolicy(MAX_BYTES, 1000, true, false, 10, 20, null);
         byte[] key = {1};
-        Rejected keys =
+        Rejected<AppendedBatch> keys =
                 rejected(
                         batch(
                                 CompressionType.LZ4,
                                 new SimpleRecord(NOW, key, key),
                                 new SimpleRecord(NOW, null, key)),
                         strict);
-        Rejected times =
+        Rejected<AppendedBatch> times =
                 rejected(
                         batch(
                                 CompressionType.NONE,
@@ -222,10 +227,10 @@ class BatchValidatorTest {
                                 new SimpleRecord(NOW + 21, key, key)),
                         strict);
 
-        assertThat(keys.reason()).isEqualTo(Reason.INVALID);
-        assertThat(keys.records()).extracting(RecordError::index).containsExactly(1);
-        assertThat(times.reason()).isEqualTo(Reason.INVALID_TIMESTAMP);
-        assertThat(times.records()).extracting(RecordError::index).containsExactly(0, 4);
+        assertThat(AppendError.of(keys.reason())).isEqualTo(AppendError.INVALID);
+        assertThat(InvalidRecords.in(keys)).extracting(RecordError::index).containsExactly(1);
+        assertThat(AppendError.of(times.reason())).isEqualTo(AppendError.INVALID_TIMESTAMP);
+        assertThat(InvalidRecords.in(times)).extracting(RecordError::index).containsExactly(0, 4);
     }
 
     @Test
@@ -235,8 +240,10 @@ class BatchValidatorTest {
         BatchPolicy smallRecords = new BatchPolicy(MAX_BYTES, 1000, false, false, 10, 20, null);
         ByteBuffer hugeSnappyBlock = ByteBuffer.wrap(new byte[] {-1, -1, -1, -1, 7, 0, 0, 0});
 
-        assertThat(rejected(one, smallRecords).reason()).isEqualTo(Reason.INVALID);
-        assertThat(rejected(one, storingAs(Compression.NONE)).reason()).isEqualTo(Reason.TOO_LARGE);
+        assertThat(AppendError.of(rejected(one, smallRecords).reason()))
+                .isEqualTo(AppendError.INVALID);
+        assertThat(AppendError.of(rejected(one, storingAs(Compression.NONE)).reason()))
+                .isEqualTo(AppendError.TOO_LARGE);
         assertThat(
                         rejected(compressed(CompressionType.ZSTD, 130, megabyte, 130), DEFAULT)
                                 .message())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.DeferredBatch;
 import io.mainstay.topics.rules.BatchRules;
@@ -64,6 +64,6 @@ class DelaySplitterTest {
                                 split(9_000, 1, i -> i),
                                 split(11_000, 1, i -> i)))
                 .extracting(result -> ((DelaySplitter.Invalid) result).rejection().reason())
-                .containsOnly(AppendOutcome.Reason.TOO_LARGE);
+                .containsOnly(AppendError.TOO_LARGE);
     }
 }

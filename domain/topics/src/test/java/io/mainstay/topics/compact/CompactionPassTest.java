@@ -2,9 +2,10 @@ package io.mainstay.topics.compact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Stored;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.rules.BatchRules;
@@ -58,7 +59,7 @@ class CompactionPassTest {
         apply(PartitionCommandCodec.open(PARTITION));
     }
 
-    private AppendOutcome apply(ByteBuffer command) {
+    private Result<AppendedBatch> apply(ByteBuffer command) {
         ByteBuffer whole = command.duplicate();
         for (int head :
                 new int[] {
@@ -68,7 +69,7 @@ class CompactionPassTest {
                 payloads.put(address + head, whole.slice(head, whole.remaining() - head));
             }
         }
-        AppendOutcome outcome =
+        Result<AppendedBatch> outcome =
                 machine.apply(
                                 ++applied,
                                 nowMs,
@@ -80,9 +81,9 @@ class CompactionPassTest {
     }
 
     private long append(MemoryRecords records, TransactionEnd end) {
-        AppendOutcome outcome =
+        Result<AppendedBatch> outcome =
                 apply(PartitionCommandCodec.append(PARTITION, 1, end, records.buffer()));
-        return ((Stored) outcome).baseOffset();
+        return ((Result.Applied<AppendedBatch>) outcome).value().baseOffset();
     }
 
     private PartitionView view() {
@@ -120,7 +121,7 @@ class CompactionPassTest {
         public boolean write(List<ByteBuffer> commands) {
             boolean all = true;
             for (ByteBuffer command : commands) {
-                all &= apply(command) instanceof Stored;
+                all &= apply(command) instanceof Result.Applied(Stored _);
             }
             return all;
         }

@@ -140,7 +140,7 @@ class GroupOwnershipTest {
         }
 
         @Override
-        public CompletableFuture<DeleteOutcome> delete(String name) {
+        public CompletableFuture<Result<Result.Empty>> delete(String name) {
             throw new UnsupportedOperationException();
         }
     }

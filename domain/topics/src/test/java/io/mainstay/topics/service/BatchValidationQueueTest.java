@@ -2,7 +2,7 @@ package io.mainstay.topics.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendError;
 import io.mainstay.topics.batch.BatchPolicy;
 import io.mainstay.topics.batch.BatchValidator.Invalid;
 import io.mainstay.topics.batch.BatchValidator.Result;
@@ -101,7 +101,8 @@ class BatchValidationQueueTest {
                 outcomes::add);
         runWorker();
 
-        assertThat(((Invalid) outcomes.getFirst()).rejection().reason()).isEqualTo(Reason.BUSY);
+        assertThat(((Invalid) outcomes.getFirst()).rejection().reason())
+                .isEqualTo(AppendError.BUSY);
         assertThat(queue.loadFailures()).singleElement().asString().contains("no library");
     }
 }

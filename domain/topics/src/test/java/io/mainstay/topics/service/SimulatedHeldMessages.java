@@ -2,8 +2,9 @@ package io.mainstay.topics.service;
 
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecords;
 import io.mainstay.topics.api.HeldRecords.Outcome;
 import io.mainstay.topics.api.Hold;
@@ -40,7 +41,7 @@ final class SimulatedHeldMessages {
         int sender;
         Kind kind;
         long notBeforeNanos;
-        @Nullable AppendOutcome sent;
+        @Nullable Result<AppendedBatch> sent;
         boolean mayBeCommitted;
         boolean committed;
         boolean mayBeDeleted;
@@ -97,7 +98,7 @@ final class SimulatedHeldMessages {
         }
     }
 
-    private CompletableFuture<AppendOutcome> send(SimulatedBroker broker, int sender) {
+    private CompletableFuture<Result<AppendedBatch>> send(SimulatedBroker broker, int sender) {
         Message message = new Message();
         message.number = messages.size();
         message.sender = sender;
@@ -109,7 +110,7 @@ final class SimulatedHeldMessages {
         ByteBuffer batch =
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000, value))
                         .buffer();
-        CompletableFuture<AppendOutcome> sent = new CompletableFuture<>();
+        CompletableFuture<Result<AppendedBatch>> sent = new CompletableFuture<>();
         long delayMs = cluster.random().nextLong(2_000);
         long startNanos = broker.host.nanos();
         if (message.kind == Kind.PLAIN) {
@@ -139,7 +140,7 @@ final class SimulatedHeldMessages {
                         message.sender = -1 - message.number;
                     }
                     if (message.kind != Kind.PLAIN
-                            && outcome instanceof AppendOutcome.Stored stored) {
+                            && outcome instanceof Result.Applied(AppendedBatch.Stored stored)) {
                         remoteHolds +=
                                 broker.partitions.containsKey(topic.raftGroups().get(partition))
                                         ? 0
@@ -219,10 +220,11 @@ final class SimulatedHeldMessages {
         for (Message each : messages) {
             boolean required =
                     each.committed
-                            || (each.sent instanceof AppendOutcome.Stored && !each.mayBeDeleted);
+                            || (each.sent instanceof Result.Applied(AppendedBatch.Stored _)
+                                    && !each.mayBeDeleted);
             boolean forbidden =
                     each.deleted
-                            || (each.sent instanceof AppendOutcome.Rejected && !each.isResent)
+                            || (each.sent instanceof Result.Rejected && !each.isResent)
                             || (each.kind == Kind.HALF && !each.mayBeCommitted);
             SimHost.require(
                     each.appends >= (required ? 1 : 0) && each.appends <= (forbidden ? 0 : 1),
@@ -251,7 +253,8 @@ final class SimulatedHeldMessages {
                     "message %d was released %d ns early",
                     message.number,
                     earlyNanos);
-            if (message.kind == Kind.PLAIN && message.sent instanceof AppendOutcome.Stored) {
+            if (message.kind == Kind.PLAIN
+                    && message.sent instanceof Result.Applied(AppendedBatch.Stored _)) {
                 Integer last = lastBySender.put(message.sender, message.number);
                 SimHost.require(
                         last == null || last < message.number,

@@ -2,8 +2,10 @@ package io.mainstay.topics.service;
 
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -40,13 +42,13 @@ final class SimulatedProducer {
     private static final int TIMEOUT_MS = 1_500;
     private static final Set<Reason> RETRIABLE =
             Set.of(Reason.BUSY, Reason.UNAVAILABLE, Reason.NOT_COORDINATOR);
-    private static final Set<AppendOutcome.Reason> RETRIABLE_APPEND =
+    private static final Set<AppendError> RETRIABLE_APPEND =
             Set.of(
-                    AppendOutcome.Reason.BUSY,
-                    AppendOutcome.Reason.NOT_LEADER,
-                    AppendOutcome.Reason.NO_PARTITION,
-                    AppendOutcome.Reason.CONCURRENT_TRANSACTION,
-                    AppendOutcome.Reason.NOT_FIRST_BATCH);
+                    AppendError.BUSY,
+                    AppendError.NOT_LEADER,
+                    AppendError.NO_PARTITION,
+                    AppendError.CONCURRENT_TRANSACTION,
+                    AppendError.NOT_FIRST_BATCH);
 
     private static final class Transaction {
         final Producer producer;
@@ -154,9 +156,9 @@ final class SimulatedProducer {
     private void produce(
             Transaction transaction, int partition, int sequence, Consumer<Boolean> then) {
         Producer producer = transaction.producer;
-        cluster.<AppendOutcome>send(
+        cluster.<Result<AppendedBatch>>send(
                 broker -> {
-                    CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+                    CompletableFuture<Result<AppendedBatch>> outcome = new CompletableFuture<>();
                     MemoryRecords batch =
                             MemoryRecords.withTransactionalRecords(
                                     Compression.NONE,
@@ -178,8 +180,8 @@ final class SimulatedProducer {
                     if (offset != null) {
                         records.add(new StoredRecord(transaction, partition, offset));
                         then.accept(true);
-                    } else if (outcome instanceof AppendOutcome.Rejected rejected
-                            && !RETRIABLE_APPEND.contains(rejected.reason())) {
+                    } else if (outcome instanceof Result.Rejected<AppendedBatch> rejected
+                            && !RETRIABLE_APPEND.contains(AppendError.of(rejected.reason()))) {
                         then.accept(false);
                     } else {
                         produce(transaction, partition, sequence, then);
@@ -187,10 +189,10 @@ final class SimulatedProducer {
                 });
     }
 
-    private static @Nullable Long baseOffset(@Nullable AppendOutcome outcome) {
+    private static @Nullable Long baseOffset(@Nullable Result<AppendedBatch> outcome) {
         return switch (outcome) {
-            case AppendOutcome.Stored stored -> stored.baseOffset();
-            case AppendOutcome.Duplicate duplicate -> duplicate.baseOffset();
+            case Result.Applied(AppendedBatch.Stored stored) -> stored.baseOffset();
+            case Result.Applied(AppendedBatch.Duplicate duplicate) -> duplicate.baseOffset();
             case null, default -> null;
         };
     }

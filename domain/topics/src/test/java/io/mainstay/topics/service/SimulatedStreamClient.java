@@ -2,8 +2,9 @@ package io.mainstay.topics.service;
 
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicView;
 
@@ -66,10 +67,11 @@ final class SimulatedStreamClient {
                 0,
                 batch,
                 outcome -> {
-                    if (outcome instanceof AppendOutcome.Stored(long offset, long _)) {
+                    if (outcome
+                            instanceof Result.Applied(AppendedBatch.Stored(long offset, long _))) {
                         ledger.remoteAppends += countIfRemote(topic);
                         onStored(call, offset);
-                    } else if (outcome instanceof AppendOutcome.Rejected) {
+                    } else if (outcome instanceof Result.Rejected) {
                         ledger.notRejected--;
                     }
                 });

@@ -2,10 +2,11 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.topics.TestBatches;
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.HeldRecord;
 import io.mainstay.topics.api.HeldRecord.State;
 import io.mainstay.topics.api.Hold;
@@ -45,32 +46,35 @@ class HeldBatchesTest {
         apply(PartitionCommandCodec.open(PARTITION));
     }
 
-    private AppendOutcome apply(ByteBuffer command) {
-        AppendOutcome outcome =
+    private Result<AppendedBatch> apply(ByteBuffer command) {
+        Result<AppendedBatch> outcome =
                 machine.apply(0, nowMs, machine.decode(FormatLevel.V0_3, command, address)).reply();
         address += command.remaining();
         machine.publish(0);
         return outcome;
     }
 
-    private AppendOutcome defer(ByteBuffer original, DeferredBatch parts) {
+    private Result<AppendedBatch> defer(ByteBuffer original, DeferredBatch parts) {
         return apply(HeldCommandCodec.defer(PARTITION, 1, SequenceCheck.STRICT, original, parts));
     }
 
     private long hold(Hold hold) {
-        return ((AppendOutcome.Stored) defer(BATCH, DeferredBatch.whole(hold, BATCH))).baseOffset();
+        return ((Result.Applied<AppendedBatch>) defer(BATCH, DeferredBatch.whole(hold, BATCH)))
+                .value()
+                .baseOffset();
     }
 
     private boolean decide(Decision decision, long number, long token, long delayMs) {
         return apply(
                         HeldCommandCodec.decide(
                                 new Decide(PARTITION, decision, number, token, delayMs)))
-                instanceof AppendOutcome.Stored;
+                instanceof Result.Applied(AppendedBatch.Stored _);
     }
 
     private boolean release(long number) {
         ByteBuffer append = PartitionCommandCodec.append(PARTITION, 1, TransactionEnd.NONE, BATCH);
-        return apply(HeldCommandCodec.release(append, number)) instanceof AppendOutcome.Stored;
+        return apply(HeldCommandCodec.release(append, number))
+                instanceof Result.Applied(AppendedBatch.Stored _);
     }
 
     /// Returns the size of the snapshot.
@@ -196,12 +200,12 @@ class HeldBatchesTest {
         var parts =
                 new DeferredBatch(BATCH, List.of(new DeferredBatch.Part(Hold.delay(5, 0), BATCH)));
         assertThat(defer(TestBatches.idempotent(2, 5, 0, 0), parts))
-                .isInstanceOf(AppendOutcome.Stored.class);
+                .matches(result -> result instanceof Result.Applied(AppendedBatch.Stored _));
         restore();
         assertThat(defer(TestBatches.idempotent(2, 5, 0, 0), parts))
-                .isEqualTo(new AppendOutcome.Duplicate(-1, 0));
+                .isEqualTo(new Result.Applied<>(new AppendedBatch.Duplicate(-1, 0)));
         assertThat(defer(TestBatches.idempotent(2, 5, 0, 3), parts))
-                .isInstanceOf(AppendOutcome.Rejected.class);
+                .isInstanceOf(Result.Rejected.class);
         assertThat(
                         apply(
                                 PartitionCommandCodec.append(
@@ -209,7 +213,7 @@ class HeldBatchesTest {
                                         1,
                                         TransactionEnd.NONE,
                                         TestBatches.idempotent(1, 5, 0, 2))))
-                .isEqualTo(new AppendOutcome.Stored(1, 0));
+                .isEqualTo(new Result.Applied<>(new AppendedBatch.Stored(1, 0)));
         assertThat(machine.heldSummaries().get(PARTITION).counts().delayed()).isEqualTo(1);
     }
 

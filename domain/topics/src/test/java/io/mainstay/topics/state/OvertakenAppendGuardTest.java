@@ -2,11 +2,12 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.topics.TestBatches;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
@@ -31,15 +32,15 @@ class OvertakenAppendGuardTest {
         apply(PartitionCommandCodec.open(PARTITION));
     }
 
-    private AppendOutcome apply(ByteBuffer command) {
+    private Result<AppendedBatch> apply(ByteBuffer command) {
         address += 1_000;
-        AppendOutcome outcome =
+        Result<AppendedBatch> outcome =
                 machine.apply(0, 1, machine.decode(FormatLevel.V0_3, command, address)).reply();
         machine.publish(0);
         return outcome;
     }
 
-    private AppendOutcome append(long transaction, TransactionEnd end, ByteBuffer batch) {
+    private Result<AppendedBatch> append(long transaction, TransactionEnd end, ByteBuffer batch) {
         return apply(
                 PartitionCommandCodec.checked(
                         PartitionCommandCodec.append(PARTITION, 1, end, batch),
@@ -47,13 +48,13 @@ class OvertakenAppendGuardTest {
                         SequenceCheck.STRICT));
     }
 
-    private AppendOutcome record(long transaction, int sequence) {
+    private Result<AppendedBatch> record(long transaction, int sequence) {
         return append(
                 transaction, TransactionEnd.NONE, TestBatches.transactional(1, PRODUCER, sequence));
     }
 
-    private static Reason reason(AppendOutcome outcome) {
-        return ((AppendOutcome.Rejected) outcome).reason();
+    private static AppendError reason(Result<AppendedBatch> outcome) {
+        return AppendError.of(((Result.Rejected<AppendedBatch>) outcome).reason());
     }
 
     private PartitionView view() {
@@ -67,7 +68,7 @@ class OvertakenAppendGuardTest {
         record(2, 1);
 
         assertThat(append(1, TransactionEnd.COMMIT, TestBatches.marker(PRODUCER)))
-                .isInstanceOf(AppendOutcome.Duplicate.class);
+                .matches(result -> result instanceof Result.Applied(AppendedBatch.Duplicate _));
 
         assertThat(view().stableEnd()).isEqualTo(2);
         assertThat(view().end()).isEqualTo(3);
@@ -78,7 +79,7 @@ class OvertakenAppendGuardTest {
         record(1, 0);
         append(1, TransactionEnd.ABORT, TestBatches.marker(PRODUCER));
 
-        assertThat(reason(record(1, 1))).isEqualTo(Reason.CONCURRENT_TRANSACTION);
+        assertThat(reason(record(1, 1))).isEqualTo(AppendError.CONCURRENT_TRANSACTION);
 
         assertThat(view().stableEnd()).isEqualTo(view().end());
     }
@@ -93,12 +94,13 @@ class OvertakenAppendGuardTest {
                                         0,
                                         TransactionEnd.NONE,
                                         TestBatches.idempotent(1, PRODUCER, 0, 1))))
-                .isEqualTo(Reason.OUTSIDE_TRANSACTION);
+                .isEqualTo(AppendError.OUTSIDE_TRANSACTION);
     }
 
     @Test
     void anUnknownProducerStartsAtZero() {
-        assertThat(reason(record(1, 1))).isEqualTo(Reason.NOT_FIRST_BATCH);
-        assertThat(record(1, 0)).isInstanceOf(AppendOutcome.Stored.class);
+        assertThat(reason(record(1, 1))).isEqualTo(AppendError.NOT_FIRST_BATCH);
+        assertThat(record(1, 0))
+                .matches(result -> result instanceof Result.Applied(AppendedBatch.Stored _));
     }
 }

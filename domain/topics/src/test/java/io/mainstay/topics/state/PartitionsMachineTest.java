@@ -2,12 +2,13 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.topics.TestBatches;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Duplicate;
-import io.mainstay.topics.api.AppendOutcome.Reason;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
-import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Duplicate;
+import io.mainstay.topics.api.AppendedBatch.Stored;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
@@ -40,19 +41,19 @@ class PartitionsMachineTest {
         apply(PartitionCommandCodec.open(PARTITION));
     }
 
-    private AppendOutcome apply(ByteBuffer command) {
-        AppendOutcome outcome =
+    private Result<AppendedBatch> apply(ByteBuffer command) {
+        Result<AppendedBatch> outcome =
                 machine.apply(++offset, 1_000, machine.decode(LEVEL, command, address)).reply();
         address += command.remaining();
         machine.publish(offset);
         return outcome;
     }
 
-    private AppendOutcome append(ByteBuffer batch) {
+    private Result<AppendedBatch> append(ByteBuffer batch) {
         return append(batch, 1, TransactionEnd.NONE);
     }
 
-    private AppendOutcome append(ByteBuffer batch, int epoch, TransactionEnd end) {
+    private Result<AppendedBatch> append(ByteBuffer batch, int epoch, TransactionEnd end) {
         return apply(PartitionCommandCodec.append(PARTITION, epoch, end, batch));
     }
 
@@ -62,8 +63,10 @@ class PartitionsMachineTest {
 
     @Test
     void recordsGetTheNextOffsets() {
-        assertThat(append(TestBatches.plain(3, 10))).isEqualTo(new Stored(0, 0));
-        assertThat(append(TestBatches.plain(1, 20))).isEqualTo(new Stored(3, 0));
+        assertThat(append(TestBatches.plain(3, 10)))
+                .isEqualTo(new Result.Applied<>(new Stored(0, 0)));
+        assertThat(append(TestBatches.plain(1, 20)))
+                .isEqualTo(new Result.Applied<>(new Stored(3, 0)));
 
         assertThat(view().end()).isEqualTo(4);
         BatchLocation second = view().batches(3, 4, 1 << 20).getFirst();
@@ -78,8 +81,10 @@ class PartitionsMachineTest {
         append(TestBatches.idempotent(2, 5, 0, 0));
         append(TestBatches.idempotent(3, 5, 0, 2));
 
-        assertThat(append(TestBatches.idempotent(2, 5, 0, 0))).isEqualTo(new Duplicate(0, 0));
-        assertThat(append(TestBatches.idempotent(3, 5, 0, 2))).isEqualTo(new Duplicate(2, 0));
+        assertThat(append(TestBatches.idempotent(2, 5, 0, 0)))
+                .isEqualTo(new Result.Applied<>(new Duplicate(0, 0)));
+        assertThat(append(TestBatches.idempotent(3, 5, 0, 2)))
+                .isEqualTo(new Result.Applied<>(new Duplicate(2, 0)));
         assertThat(view().end()).isEqualTo(5);
     }
 
@@ -88,17 +93,19 @@ class PartitionsMachineTest {
         append(TestBatches.idempotent(2, 5, 0, 0));
 
         assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 3))))
-                .isEqualTo(Reason.SEQUENCE_GAP);
-        assertThat(append(TestBatches.idempotent(1, 5, 0, 2))).isEqualTo(new Stored(2, 0));
+                .isEqualTo(AppendError.SEQUENCE_GAP);
+        assertThat(append(TestBatches.idempotent(1, 5, 0, 2)))
+                .isEqualTo(new Result.Applied<>(new Stored(2, 0)));
     }
 
     @Test
     void newerProducerEpochFencesTheOlderOne() {
         append(TestBatches.idempotent(2, 5, 0, 0));
 
-        assertThat(append(TestBatches.idempotent(1, 5, 1, 0))).isEqualTo(new Stored(2, 0));
+        assertThat(append(TestBatches.idempotent(1, 5, 1, 0)))
+                .isEqualTo(new Result.Applied<>(new Stored(2, 0)));
         assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 2))))
-                .isEqualTo(Reason.PRODUCER_FENCED);
+                .isEqualTo(AppendError.PRODUCER_FENCED);
     }
 
     @Test
@@ -106,12 +113,13 @@ class PartitionsMachineTest {
         append(TestBatches.idempotent(1, 5, 0, Integer.MAX_VALUE - 1));
 
         assertThat(append(TestBatches.idempotent(3, 5, 0, Integer.MAX_VALUE)))
-                .isEqualTo(new Stored(1, 0));
-        assertThat(append(TestBatches.idempotent(1, 5, 0, 2))).isEqualTo(new Stored(4, 0));
+                .isEqualTo(new Result.Applied<>(new Stored(1, 0)));
+        assertThat(append(TestBatches.idempotent(1, 5, 0, 2)))
+                .isEqualTo(new Result.Applied<>(new Stored(4, 0)));
     }
 
-    private static Reason reason(AppendOutcome outcome) {
-        return ((Rejected) outcome).reason();
+    private static AppendError reason(Result<AppendedBatch> outcome) {
+        return AppendError.of(((Rejected<AppendedBatch>) outcome).reason());
     }
 
     @Test
@@ -143,7 +151,8 @@ class PartitionsMachineTest {
         apply(PartitionCommandCodec.truncate(PARTITION, Long.MAX_VALUE));
         assertThat(view().start()).isEqualTo(10);
         assertThat(machine.livePayloadBytes()).isZero();
-        assertThat(append(TestBatches.plain(1, 0))).isEqualTo(new Stored(10, 10));
+        assertThat(append(TestBatches.plain(1, 0)))
+                .isEqualTo(new Result.Applied<>(new Stored(10, 10)));
     }
 
     @Test
@@ -217,7 +226,7 @@ class PartitionsMachineTest {
         apply(PartitionCommandCodec.delete(PARTITION));
 
         assertThat(machine.partition(PARTITION)).isNull();
-        assertThat(reason(append(TestBatches.plain(1, 0)))).isEqualTo(Reason.NO_PARTITION);
+        assertThat(reason(append(TestBatches.plain(1, 0)))).isEqualTo(AppendError.NO_PARTITION);
     }
 
     @Test
@@ -225,13 +234,13 @@ class PartitionsMachineTest {
         append(TestBatches.idempotent(1, 5, 0, 0));
         long bytes = machine.producerBytes();
 
-        assertThat(reason(appendIfKnown(6, 0))).isEqualTo(Reason.TOO_MANY_PRODUCERS);
-        assertThat(appendIfKnown(5, 0)).isEqualTo(new Duplicate(0, 0));
-        assertThat(appendIfKnown(5, 1)).isEqualTo(new Stored(1, 0));
+        assertThat(reason(appendIfKnown(6, 0))).isEqualTo(AppendError.TOO_MANY_PRODUCERS);
+        assertThat(appendIfKnown(5, 0)).isEqualTo(new Result.Applied<>(new Duplicate(0, 0)));
+        assertThat(appendIfKnown(5, 1)).isEqualTo(new Result.Applied<>(new Stored(1, 0)));
         assertThat(machine.producerBytes()).isPositive().isEqualTo(bytes);
     }
 
-    private AppendOutcome appendIfKnown(int producer, int sequence) {
+    private Result<AppendedBatch> appendIfKnown(int producer, int sequence) {
         ByteBuffer append =
                 PartitionCommandCodec.append(
                         PARTITION,

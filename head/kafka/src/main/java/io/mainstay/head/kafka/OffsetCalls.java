@@ -1,6 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
@@ -112,14 +114,15 @@ record OffsetCalls(TopicStore logs, TopicResolver topics) {
 
     private CompletableFuture<?> deleteBefore(
             TopicView topic, long offset, DeleteRecordsPartitionResult result) {
-        CompletableFuture<AppendOutcome> done = new CompletableFuture<>();
+        CompletableFuture<Result<AppendedBatch>> done = new CompletableFuture<>();
         logs.truncate(topic, result.partitionIndex(), offset, done::complete);
         return done.thenAccept(
                 outcome -> {
-                    if (outcome instanceof AppendOutcome.Stored(long _, long start)) {
+                    if (outcome
+                            instanceof Result.Applied(AppendedBatch.Stored(long _, long start))) {
                         result.setLowWatermark(start);
-                    } else if (outcome instanceof AppendOutcome.Rejected refused
-                            && refused.reason() == AppendOutcome.Reason.NOT_LEADER) {
+                    } else if (outcome instanceof Result.Rejected<AppendedBatch> refused
+                            && refused.reason() == AppendError.NOT_LEADER) {
                         result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
                     } else {
                         result.setErrorCode(Errors.REQUEST_TIMED_OUT.code());

@@ -1,12 +1,14 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.Result;
+import io.mainstay.common.Result.Rejected;
 import io.mainstay.head.base.traffic.FlowCounter;
 import io.mainstay.head.base.traffic.FlowKind;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.AppendOutcome.Duplicate;
-import io.mainstay.topics.api.AppendOutcome.Rejected;
-import io.mainstay.topics.api.AppendOutcome.Stored;
-import io.mainstay.topics.api.AppendOutcome.Unknown;
+import io.mainstay.topics.api.AppendError;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.AppendedBatch.Stored;
+import io.mainstay.topics.api.InvalidRecords;
+import io.mainstay.topics.api.InvalidRecords.RecordError;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -44,15 +47,15 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
     private static final int MAX_RECORD_ERRORS = 16_384;
 
     /// Rejections for which Kafka does not report the log start offset.
-    private static final Set<AppendOutcome.Reason> WITHOUT_START_OFFSET =
+    private static final Set<AppendError> WITHOUT_START_OFFSET =
             Set.of(
-                    AppendOutcome.Reason.NO_PARTITION,
-                    AppendOutcome.Reason.NOT_LEADER,
-                    AppendOutcome.Reason.CORRUPT,
-                    AppendOutcome.Reason.TOO_LARGE,
-                    AppendOutcome.Reason.NO_TRANSACTION,
-                    AppendOutcome.Reason.UNKNOWN_PRODUCER,
-                    AppendOutcome.Reason.CONCURRENT_TRANSACTION);
+                    AppendError.NO_PARTITION,
+                    AppendError.NOT_LEADER,
+                    AppendError.CORRUPT,
+                    AppendError.TOO_LARGE,
+                    AppendError.NO_TRANSACTION,
+                    AppendError.UNKNOWN_PRODUCER,
+                    AppendError.CONCURRENT_TRANSACTION);
 
     void produce(KafkaCall call) {
         ProduceRequestData request = call.data(ProduceRequestData.class);
@@ -119,10 +122,10 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
         countDown(call, produceResponse, pending);
     }
 
-    private static void count(AppendOutcome outcome, int records, FlowCounter flow) {
-        if (outcome instanceof Stored) {
+    private static void count(Result<AppendedBatch> outcome, int records, FlowCounter flow) {
+        if (outcome instanceof Result.Applied(Stored _)) {
             flow.add(records);
-        } else if (!(outcome instanceof Duplicate)) {
+        } else if (!outcome.isApplied()) {
             flow.addError();
         }
     }
@@ -145,9 +148,9 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         BatchEnvelope batch = BatchEnvelope.of(batch(partition));
-        Rejected framing = batch.malformed();
+        Rejected<AppendedBatch> framing = batch.malformed();
         if (framing != null) {
-            return framing.reason() == AppendOutcome.Reason.CORRUPT
+            return framing.reason() == AppendError.CORRUPT
                     ? Errors.CORRUPT_MESSAGE
                     : Errors.INVALID_RECORD;
         }
@@ -163,7 +166,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
     ///
     /// @param listedErrors counts the record errors in the whole response
     private void addDetails(
-            AppendOutcome outcome,
+            Result<AppendedBatch> outcome,
             TopicView topic,
             PartitionProduceResponse response,
             AtomicInteger listedErrors) {
@@ -172,12 +175,13 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                 response.setLogAppendTimeMs(
                         logs.batchTimestamp(topic, response.index(), response.baseOffset()));
             }
-        } else if (outcome instanceof Rejected rejected
-                && !WITHOUT_START_OFFSET.contains(rejected.reason())) {
+        } else if (outcome instanceof Rejected<AppendedBatch> rejected
+                && !WITHOUT_START_OFFSET.contains(AppendError.of(rejected.reason()))) {
             PartitionOffsets position = logs.leaderOffsets(topic, response.index());
             response.setLogStartOffset(position == null ? -1 : position.start());
-            if (listedErrors.getAndAdd(rejected.records().size()) < MAX_RECORD_ERRORS) {
-                for (AppendOutcome.RecordError error : rejected.records()) {
+            List<RecordError> records = InvalidRecords.in(rejected);
+            if (listedErrors.getAndAdd(records.size()) < MAX_RECORD_ERRORS) {
+                for (RecordError error : records) {
                     response.recordErrors()
                             .add(
                                     new BatchIndexAndErrorMessage()
@@ -219,15 +223,14 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
     }
 
     private static void applyOutcome(
-            AppendOutcome outcome, short version, PartitionProduceResponse response) {
+            Result<AppendedBatch> outcome, short version, PartitionProduceResponse response) {
         switch (outcome) {
-            case Stored(long base, long start) ->
-                    response.setBaseOffset(base).setLogStartOffset(start);
-            case Duplicate(long base, long start) ->
-                    response.setBaseOffset(base).setLogStartOffset(start);
-            case Rejected(AppendOutcome.Reason reason, String message, var _) ->
-                    setError(error(reason, version), message, response);
-            case Unknown(String message) ->
+            case Result.Applied(var batch) ->
+                    response.setBaseOffset(batch.baseOffset())
+                            .setLogStartOffset(batch.startOffset());
+            case Rejected(var reason, String message) ->
+                    setError(error(AppendError.of(reason), version), message, response);
+            case Result.Unknown(String message) ->
                     // The producer retries. An idempotent producer's records are not duplicated.
                     setError(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, message, response);
         }
@@ -238,7 +241,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
         response.setErrorCode(error.code()).setErrorMessage(message);
     }
 
-    private static Errors error(AppendOutcome.Reason reason, short version) {
+    private static Errors error(AppendError reason, short version) {
         return switch (reason) {
             // The topic has the partition, so its leader has yet to open it or has just deleted it.
             case NO_PARTITION, NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;

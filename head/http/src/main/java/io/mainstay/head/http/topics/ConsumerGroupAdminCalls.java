@@ -2,6 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.common.Result;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -10,7 +11,6 @@ import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.GroupAdmission;
@@ -265,7 +265,7 @@ final class ConsumerGroupAdminCalls {
         if (!new KafkaAclGuard(namespace.acls()).authorizeGroupDeletion(request, name)) {
             return;
         }
-        Consumer<DeleteOutcome> response =
+        Consumer<Result<Result.Empty>> response =
                 request.onLoop(outcome -> onGroupDeleted(request, name, outcome));
         respond(
                 request,
@@ -276,21 +276,17 @@ final class ConsumerGroupAdminCalls {
                             "deletion of group "
                                     + name
                                     + TopicRouteFactory.inNamespace(namespace.name()),
-                            outcome instanceof DeleteOutcome.Deleted ? "done" : outcome);
+                            outcome.isApplied() ? "done" : outcome);
                     response.accept(outcome);
                 });
     }
 
-    private static void onGroupDeleted(AdminRequest request, String name, DeleteOutcome outcome) {
-        switch (outcome) {
-            case DeleteOutcome.Deleted() -> request.respond(200, new NamedJson(name));
-            case DeleteOutcome.NotFound() ->
-                    request.respondError(
-                            404, "no-group", "consumer group not found: '" + name + "'", "");
-            case DeleteOutcome.HasMembers(String message) ->
-                    request.respondError(409, "group-not-empty", message, "");
-            case DeleteOutcome.Unknown(String message) ->
-                    request.respondError(503, "UNKNOWN", message, "a retry of the same request");
+    private static void onGroupDeleted(
+            AdminRequest request, String name, Result<Result.Empty> outcome) {
+        if (outcome.isRejectedAs(Result.Kind.CONFLICT)) {
+            request.respondError(409, "group-not-empty", outcome.message(), "");
+        } else {
+            request.respondTo(outcome, "no-group", _ -> request.respond(200, new NamedJson(name)));
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.mainstay.head.http.topics;
 
-import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.common.Result;
+import io.mainstay.topics.api.AppendedBatch;
+import io.mainstay.topics.api.InvalidRecords;
+import io.mainstay.topics.api.InvalidRecords.RecordError;
 import io.mainstay.topics.api.NewRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -9,22 +12,21 @@ import org.jspecify.annotations.Nullable;
 record ProducedRecordJson(
         int partition, String outcome, @Nullable Long offset, @Nullable String error) {
 
-    static ProducedRecordJson of(NewRecord.Result result) {
+    static ProducedRecordJson of(NewRecord.Produced result) {
         int partition = result.partition();
         return switch (result.outcome()) {
-            case AppendOutcome.Stored stored ->
+            case Result.Applied(var stored) ->
                     new ProducedRecordJson(partition, "stored", stored.baseOffset(), null);
-            case AppendOutcome.Duplicate stored ->
-                    new ProducedRecordJson(partition, "stored", stored.baseOffset(), null);
-            case AppendOutcome.Rejected rejected ->
+            case Result.Rejected<AppendedBatch> rejected ->
                     new ProducedRecordJson(
                             partition,
                             "rejected",
                             null,
-                            rejected.records().isEmpty()
-                                    ? rejected.message()
-                                    : rejected.records().getFirst().message());
-            case AppendOutcome.Unknown unknown ->
+                            InvalidRecords.in(rejected).stream()
+                                    .map(RecordError::message)
+                                    .findFirst()
+                                    .orElse(rejected.message()));
+            case Result.Unknown<AppendedBatch> unknown ->
                     new ProducedRecordJson(partition, "unknown", null, unknown.message());
         };
     }
