@@ -54,9 +54,14 @@ public sealed interface WriteCondition {
     }
 
     static <V> long versionOf(Codec<V> codec, V resource) {
+        return versionOf(codec.encode(resource));
+    }
+
+    /// Returns the version of a resource that is already encoded, and consumes the buffer.
+    static long versionOf(ByteBuffer encoded) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(codec.encode(resource));
+            digest.update(encoded);
             return ByteBuffer.wrap(digest.digest()).getLong();
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);

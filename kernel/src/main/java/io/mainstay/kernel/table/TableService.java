@@ -64,10 +64,7 @@ public final class TableService implements Tables {
                 rows ->
                         rows.get(name) instanceof StoredRow row
                                 ? new Result.Applied<>(
-                                        new Versioned<>(
-                                                decode(table, row),
-                                                WriteCondition.versionOf(
-                                                        TablesMachine.VALUE, row.value())))
+                                        new Versioned<>(decode(table, row), row.version()))
                                 : withSubject(table, name, TablesMachine.notFound()),
                 done);
     }

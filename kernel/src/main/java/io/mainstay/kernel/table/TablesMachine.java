@@ -3,8 +3,6 @@ package io.mainstay.kernel.table;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.Result;
-import io.mainstay.common.codec.Codec;
-import io.mainstay.common.codec.FieldCodec;
 import io.mainstay.common.codec.WriteCondition;
 import io.mainstay.common.table.Table;
 import io.mainstay.kernel.group.MachineId;
@@ -24,14 +22,6 @@ import java.util.TreeMap;
 ///
 /// The message of a rejection has no subject, because only the proposer knows the table's noun.
 public final class TablesMachine extends SmallMachine<TableCommand, Result<Result.Empty>> {
-
-    /// Gives a value the same version as its table's codec does.
-    static final Codec<byte[]> VALUE =
-            FieldCodec.ofFields(
-                    FieldWriter::raw,
-                    _ -> {
-                        throw new UnsupportedOperationException();
-                    });
 
     private final SortedMap<Integer, SortedMap<String, StoredRow>> tables = new TreeMap<>();
 
@@ -114,7 +104,9 @@ public final class TablesMachine extends SmallMachine<TableCommand, Result<Resul
 
     private static @Nullable Result<Result.Empty> check(
             WriteCondition condition, @Nullable StoredRow current) {
-        return condition.check(VALUE, current == null ? null : current.value(), "");
+        return condition.holds(current == null ? null : current.version())
+                ? null
+                : condition.rejection("");
     }
 
     @Override

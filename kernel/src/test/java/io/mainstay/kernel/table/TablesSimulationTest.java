@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.StateMachine;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -46,8 +47,7 @@ class TablesSimulationTest {
                         case 1 -> new WriteCondition.IfAbsent();
                         default ->
                                 new WriteCondition.IfVersion(
-                                        WriteCondition.versionOf(
-                                                TablesMachine.VALUE, value(random)));
+                                        WriteCondition.versionOf(ByteBuffer.wrap(value(random))));
                     };
             TableCommand command =
                     random.nextInt(4) == 0
