@@ -4,6 +4,7 @@ import { api, type Channel, type Connection as ConnectionInfo, type ConnectionDe
 import { Dialog } from "./dialog";
 import { ago, bytes, count, pluralize, dateTime } from "./format";
 import { usePolled } from "./polling";
+import { TrafficWarnings } from "./protocols";
 import { live, useLive } from "./live";
 import { SortableHeading, Pager, useListControls, useScrollToTop } from "./paging";
 import { Search, onRowKeyDown } from "./search";
@@ -26,6 +27,7 @@ export function MessagingConnections() {
         {page !== null && <p>{pluralize(page.total, "connection")}</p>}
         <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
       </div>
+      <TrafficWarnings warnings={page?.warnings ?? []} />
       {problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (

@@ -11,7 +11,7 @@ export type Consumer = schema.Consumer;
 const CLOSE_REASON = "closed by an operator through the console";
 
 export const connectionsApi = {
-  connections: (query: ListQuery) => call<Page<Connection>>("GET", "messaging/connections?" + listQuery(query)),
+  connections: (query: ListQuery) => call<Required<schema.ConnectionList>>("GET", "messaging/connections?" + listQuery(query)),
   connection: (id: string) => call<ConnectionDetails>("GET", "messaging/connections/" + name(id)),
   closeConnection: (id: string) => call<unknown>("DELETE", `messaging/connections/${name(id)}?reason=${name(CLOSE_REASON)}`),
   closeChannel: (id: string, channel: number) =>

@@ -180,6 +180,16 @@ export type QueuedMessage = MessageProperties & {
   position?: number;
 };
 /**
+ * The messaging connections of all nodes.
+ */
+export type ConnectionList = Page & {
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  items: Connection[];
+};
+/**
  * A client connection, with its channels.
  */
 export type ConnectionDetails = Connection & {
@@ -203,6 +213,26 @@ export type ConnectionDetails = Connection & {
  */
 export type ChannelDetails = Channel & {
   consumerItems: Consumer[];
+};
+/**
+ * The messaging channels of all nodes.
+ */
+export type ChannelList = Page & {
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  items: Channel[];
+};
+/**
+ * The messaging consumers of all nodes.
+ */
+export type ConsumerList = Page & {
+  /**
+   * The reasons why the result is incomplete; empty if it is complete.
+   */
+  warnings: string[];
+  items: Consumer[];
 };
 /**
  * The gateway routes in matching order.

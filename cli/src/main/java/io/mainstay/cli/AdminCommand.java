@@ -173,6 +173,13 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         }
     }
 
+    /// Prints to stderr why a list is incomplete.
+    protected final void printWarnings(@Nullable Object response) {
+        for (Object warning : CliJson.list(response, "warnings")) {
+            err().println("mainstay: " + TextTable.text(warning));
+        }
+    }
+
     /// Prints the result of a change: the message, or the node's response with `-o json`.
     protected final void printResult(@Nullable Object response, String message) {
         if (quiet) {

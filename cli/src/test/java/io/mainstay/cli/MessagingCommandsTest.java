@@ -373,4 +373,14 @@ class MessagingCommandsTest {
             assertThat(run("definitions import " + file)).as(wrong).isEqualTo(ExitCode.USAGE);
         }
     }
+
+    @Test
+    void connectionListWarnsAboutMissingNodes() {
+        defaultResponse = "{\"items\":[],\"warnings\":[\"n2 did not respond\"]}";
+
+        assertThat(run("connection list")).isZero();
+
+        assertThat(err.toString()).contains("n2 did not respond");
+        assertThat(out.toString()).doesNotContain("n2");
+    }
 }

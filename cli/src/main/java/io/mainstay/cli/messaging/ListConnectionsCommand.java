@@ -34,6 +34,7 @@ final class ListConnectionsCommand extends AdminCommand {
         Object response =
                 client.get("/messaging/connections?name=" + AdminClient.encodeSegment(find));
         show(response, () -> table(response));
+        printWarnings(response);
         return ExitCode.OK;
     }
 

@@ -29,17 +29,16 @@ final class ShowQueueCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object response = client.get(path("queues", queue));
-        List<?> consumers =
-                CliJson.list(
-                        client.get(
-                                path("consumers") + "&queue=" + AdminClient.encodeSegment(queue)),
-                        "items");
+        Object listed =
+                client.get(path("consumers") + "&queue=" + AdminClient.encodeSegment(queue));
+        List<?> consumers = CliJson.list(listed, "items");
         Map<Object, Object> all = new LinkedHashMap<>();
         if (response instanceof Map<?, ?> fields) {
             all.putAll(fields);
         }
         all.put("consumerItems", consumers);
         show(all, () -> table(response, consumers));
+        printWarnings(listed);
         return ExitCode.OK;
     }
 

@@ -24,10 +24,24 @@ public interface ClientConnections {
     Collection<ClientConnection> connections();
 
     /// Returns the connections of all nodes: the local ones first, then those that the other nodes
-    /// reported. A node that does not respond within two seconds is omitted. Completes on any
+    /// reported. A node that does not respond within two seconds is missing. Completes on any
     /// thread, and immediately on a single node.
-    default CompletableFuture<List<ClientConnection>> clusterConnections() {
-        return CompletableFuture.completedFuture(List.copyOf(connections()));
+    default CompletableFuture<Listing> clusterConnections() {
+        return CompletableFuture.completedFuture(
+                new Listing(List.copyOf(connections()), List.of()));
+    }
+
+    /// @param missingNodes the names of the nodes whose connections are absent or incomplete
+    record Listing(List<ClientConnection> connections, List<String> missingNodes) {
+
+        /// Returns the reasons why the listing is incomplete.
+        public List<String> warnings() {
+            return missingNodes.stream()
+                    .map(
+                            "Messaging connections of %s are missing: the node did not respond."
+                                    ::formatted)
+                    .toList();
+        }
     }
 
     /// A client connection. Thread-safe; the values that it returns may be slightly stale.

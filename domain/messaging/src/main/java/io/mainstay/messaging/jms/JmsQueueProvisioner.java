@@ -164,8 +164,8 @@ final class JmsQueueProvisioner {
                         .clients()
                         .clusterConnections()
                         .thenAccept(
-                                connections ->
-                                        connections.stream()
+                                listing ->
+                                        listing.connections().stream()
                                                 .filter(other -> other.id().equals(held.owner()))
                                                 .forEach(
                                                         other ->

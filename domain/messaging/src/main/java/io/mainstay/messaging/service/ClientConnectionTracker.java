@@ -124,17 +124,17 @@ final class ClientConnectionTracker implements ClientConnections {
     }
 
     @Override
-    public CompletableFuture<List<ClientConnection>> clusterConnections() {
+    public CompletableFuture<Listing> clusterConnections() {
         List<ClientConnection> all = new ArrayList<>(connections());
         RemoteClientConnections remoteConnections = remote;
         return remoteConnections == null
-                ? CompletableFuture.completedFuture(all)
+                ? CompletableFuture.completedFuture(new Listing(all, List.of()))
                 : remoteConnections
                         .fetchAll()
                         .thenApply(
                                 remoteList -> {
-                                    all.addAll(remoteList);
-                                    return all;
+                                    all.addAll(remoteList.connections());
+                                    return new Listing(all, remoteList.missingNodes());
                                 });
     }
 }

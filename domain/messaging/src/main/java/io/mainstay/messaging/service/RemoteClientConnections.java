@@ -10,9 +10,12 @@ import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.Listing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -68,8 +71,9 @@ final class RemoteClientConnections {
         }
     }
 
-    /// Fetches the connections of all other nodes that respond, ordered by node.
-    CompletableFuture<List<ClientConnection>> fetchAll() {
+    /// Fetches the connections of all other nodes, ordered by node. Does not wait for an unreachable one.
+    CompletableFuture<Listing> fetchAll() {
+        Set<Integer> others = Set.copyOf(rpc.transport().others());
         return new PagedGather<>(
                         rpc,
                         ConnectionPage.RPC,
@@ -78,18 +82,22 @@ final class RemoteClientConnections {
                                 pages.getLast().more()
                                         ? pages.getLast().clients().getLast().id()
                                         : null)
-                .from(rpc.transport().others().stream().filter(reachable::test).toList())
-                .thenApply(this::connectionsOf);
+                .from(others.stream().filter(reachable::test).toList())
+                .thenApply(nodes -> listingOf(others, nodes));
     }
 
-    private List<ClientConnection> connectionsOf(List<NodePages<ConnectionPage>> nodes) {
+    private Listing listingOf(Set<Integer> expected, List<NodePages<ConnectionPage>> nodes) {
         List<ClientConnection> all = new ArrayList<>();
+        Set<Integer> missing = new TreeSet<>(expected);
         for (NodePages<ConnectionPage> node : nodes) {
+            if (node.isComplete()) {
+                missing.remove(node.node());
+            }
             for (ConnectionPage page : node.pages()) {
                 page.clients().forEach(each -> all.add(new RemoteConnection(node.node(), each)));
             }
         }
-        return all;
+        return new Listing(all, missing.stream().map(nodeNames::apply).toList());
     }
 
     /// A snapshot of a connection to another node.

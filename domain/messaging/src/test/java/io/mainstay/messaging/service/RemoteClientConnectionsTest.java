@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.Listing;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.sim.SimClock;
 
@@ -125,15 +126,22 @@ class RemoteClientConnectionsTest {
 
     private final InProcessNodes nodes = new InProcessNodes(new SimClock(0), 2);
     private final FakeConnections peerConnections = new FakeConnections(new ArrayList<>());
+    private boolean isReachable = true;
     private final RemoteClientConnections remote = clients(1, new FakeConnections(List.of()));
 
     private RemoteClientConnections clients(int node, ClientConnections local) {
         return new RemoteClientConnections(
-                new PeerRpc(nodes.link(node)), local, any -> true, number -> "node " + number);
+                new PeerRpc(nodes.link(node)), local, _ -> isReachable, number -> "node " + number);
     }
 
     private List<ClientConnection> fetchRemote() {
-        CompletableFuture<List<ClientConnection>> all = remote.fetchAll();
+        Listing listing = fetchListing();
+        assertThat(listing.missingNodes()).isEmpty();
+        return listing.connections();
+    }
+
+    private Listing fetchListing() {
+        CompletableFuture<Listing> all = remote.fetchAll();
         nodes.deliver();
         assertThat(all).isCompleted();
         return all.join();
@@ -189,9 +197,19 @@ class RemoteClientConnectionsTest {
     }
 
     @Test
-    void nodeWithoutTheRpcReportsNoConnections() {
+    void nodeWithoutTheRpcIsReportedAsMissing() {
         PeerRpc old = new PeerRpc(nodes.link(2));
         assertThat(old.transport().self()).isEqualTo(2);
-        assertThat(fetchRemote()).isEmpty();
+        assertThat(fetchListing()).isEqualTo(new Listing(List.of(), List.of("node 2")));
+    }
+
+    @Test
+    void unreachableNodeIsReportedAsMissingWithoutWaiting() {
+        isReachable = false;
+
+        CompletableFuture<Listing> listing = remote.fetchAll();
+
+        assertThat(listing).isCompletedWithValue(new Listing(List.of(), List.of("node 2")));
+        assertThat(listing.join().warnings()).singleElement().asString().contains("node 2");
     }
 }

@@ -3267,12 +3267,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content:
-            application/json:
-              schema:
-                allOf:
-                  - { $ref: "#/components/schemas/Page" }
-                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Connection" } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ConnectionList" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -3343,12 +3338,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content:
-            application/json:
-              schema:
-                allOf:
-                  - { $ref: "#/components/schemas/Page" }
-                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Channel" } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChannelList" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -3370,12 +3360,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content:
-            application/json:
-              schema:
-                allOf:
-                  - { $ref: "#/components/schemas/Page" }
-                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Consumer" } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ConsumerList" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -6198,6 +6183,15 @@ components:
         userId: { type: string }
         appId: { type: string }
         clusterId: { type: string }
+    ConnectionList:
+      description: "The messaging connections of all nodes."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [warnings, items]
+          properties:
+            warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+            items: { type: array, items: { $ref: "#/components/schemas/Connection" } }
     Connection:
       description: A client connection.
       type: object
@@ -6231,6 +6225,15 @@ components:
             frameMax: { type: integer }
             heartbeatSeconds: { type: integer }
             channelItems: { type: array, items: { $ref: "#/components/schemas/ChannelDetails" }, description: "The channels, each with its `consumerItems`." }
+    ChannelList:
+      description: "The messaging channels of all nodes."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [warnings, items]
+          properties:
+            warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+            items: { type: array, items: { $ref: "#/components/schemas/Channel" } }
     Channel:
       description: A channel of a connection.
       type: object
@@ -6260,6 +6263,15 @@ components:
           required: [consumerItems]
           properties:
             consumerItems: { type: array, items: { $ref: "#/components/schemas/Consumer" } }
+    ConsumerList:
+      description: "The messaging consumers of all nodes."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [warnings, items]
+          properties:
+            warnings: { type: array, items: { type: string }, description: "The reasons why the result is incomplete; empty if it is complete." }
+            items: { type: array, items: { $ref: "#/components/schemas/Consumer" } }
     Consumer:
       description: A consumer of a queue.
       type: object

@@ -34,7 +34,9 @@ final class RabbitConnectionCalls {
         return request ->
                 request.await(
                         request.services().messaging().clients().clusterConnections(),
-                        all -> handler.run(request, visibleConnections(request, all)));
+                        all ->
+                                handler.run(
+                                        request, visibleConnections(request, all.connections())));
     }
 
     static List<ManagementRoute> routes() {

@@ -82,7 +82,8 @@ final class RabbitQueueCalls {
                             RabbitQueueJson.of(queue, request.vhost(), request.services());
                     fields.put(
                             "consumer_details",
-                            RabbitConnectionCalls.consumersOf(request, queue, clients));
+                            RabbitConnectionCalls.consumersOf(
+                                    request, queue, clients.connections()));
                     fields.put("deliveries", List.of());
                     fields.put("incoming", List.of());
                     request.respondItem(fields);

@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.Listing;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -78,8 +79,7 @@ final class ConnectionCalls {
 
     /// Handles a request, given the connections of all nodes.
     private interface ConnectionsHandler {
-        void run(AdminRequest request, Messaging messaging, List<ClientConnection> all)
-                throws BadRequestException;
+        void run(AdminRequest request, Messaging messaging, Listing all) throws BadRequestException;
     }
 
     private static MessagingCallSupport.MessagingHandler withAllConnections(
@@ -102,12 +102,13 @@ final class ConnectionCalls {
                                         }));
     }
 
-    private static List<ClientConnection> visible(
-            AdminRequest request, Messaging messaging, List<ClientConnection> all) {
+    private static Listing visible(AdminRequest request, Messaging messaging, Listing all) {
         BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
-        return all.stream()
-                .filter(connection -> guard.isVisible(connection.info().vhost()))
-                .toList();
+        return new Listing(
+                all.connections().stream()
+                        .filter(connection -> guard.isVisible(connection.info().vhost()))
+                        .toList(),
+                all.missingNodes());
     }
 
     List<AdminRoute> routes(MessagingCallSupport support) {
@@ -116,7 +117,7 @@ final class ConnectionCalls {
                         HttpMethod.GET,
                         BASE + "connections",
                         MessagingCallSupport.MONITOR,
-                        ResponseType.pageOf(ConnectionJson.class),
+                        ResponseType.of(ConnectionListJson.class),
                         withAllConnections(this::list)),
                 support.route(
                         HttpMethod.GET,
@@ -140,16 +141,13 @@ final class ConnectionCalls {
                         HttpMethod.GET,
                         BASE + "channels",
                         MessagingCallSupport.MONITOR,
-                        ResponseType.pageOf(ChannelJson.class),
-                        withAllConnections(
-                                (request, messaging, all) ->
-                                        channels.respond(
-                                                request, channels(request, all).toList()))),
+                        ResponseType.of(ChannelListJson.class),
+                        withAllConnections(this::listChannels)),
                 support.route(
                         HttpMethod.GET,
                         BASE + "consumers",
                         MessagingCallSupport.MONITOR,
-                        ResponseType.pageOf(ConsumerJson.class),
+                        ResponseType.of(ConsumerListJson.class),
                         withAllConnections(this::consumers)));
     }
 
@@ -160,11 +158,11 @@ final class ConnectionCalls {
     }
 
     /// Returns the connections of the virtual host in the query, or all if it names none.
-    private static List<ClientConnection> filterByVhost(
-            AdminRequest request, List<ClientConnection> all) throws BadRequestException {
+    private static List<ClientConnection> filterByVhost(AdminRequest request, Listing all)
+            throws BadRequestException {
         String vhost = request.query("vhost", "");
         List<ClientConnection> found = new ArrayList<>();
-        for (ClientConnection connection : all) {
+        for (ClientConnection connection : all.connections()) {
             if (vhost.isEmpty() || connection.info().vhost().equals(vhost)) {
                 found.add(connection);
             }
@@ -172,23 +170,32 @@ final class ConnectionCalls {
         return found;
     }
 
-    private void list(AdminRequest request, Messaging messaging, List<ClientConnection> all)
+    private void list(AdminRequest request, Messaging messaging, Listing all)
             throws BadRequestException {
-        connections.respond(request, filterByVhost(request, all));
+        request.respond(
+                200,
+                new ConnectionListJson(
+                        all.warnings(), connections.page(request, filterByVhost(request, all))));
     }
 
-    private void consumers(AdminRequest request, Messaging messaging, List<ClientConnection> all)
+    private void listChannels(AdminRequest request, Messaging messaging, Listing all)
+            throws BadRequestException {
+        List<Channel> found = channels(request, all).toList();
+        request.respond(200, new ChannelListJson(all.warnings(), channels.page(request, found)));
+    }
+
+    private void consumers(AdminRequest request, Messaging messaging, Listing all)
             throws BadRequestException {
         String queue = request.query("queue", "");
-        consumers.respond(
-                request,
+        List<Consumer> found =
                 channels(request, all)
                         .flatMap(channel -> consumers(channel, messaging))
                         .filter(each -> queue.isEmpty() || each.info.queue().equals(queue))
-                        .toList());
+                        .toList();
+        request.respond(200, new ConsumerListJson(all.warnings(), consumers.page(request, found)));
     }
 
-    private static Stream<Channel> channels(AdminRequest request, List<ClientConnection> all)
+    private static Stream<Channel> channels(AdminRequest request, Listing all)
             throws BadRequestException {
         return filterByVhost(request, all).stream().flatMap(ConnectionCalls::channels);
     }
@@ -206,19 +213,21 @@ final class ConnectionCalls {
 
     /// Returns the connection named in the path. Responds with 404 and returns `null` if it does
     /// not exist.
-    private static @Nullable ClientConnection findConnection(
-            AdminRequest request, List<ClientConnection> all) {
-        for (ClientConnection connection : all) {
+    private static @Nullable ClientConnection findConnection(AdminRequest request, Listing all) {
+        for (ClientConnection connection : all.connections()) {
             if (connection.id().equals(request.pathParam(0))) {
                 return connection;
             }
         }
-        request.respondError(
-                404, "no-connection", "connection not found: " + request.pathParam(0), "");
+        String message = "connection not found: " + request.pathParam(0);
+        if (!all.missingNodes().isEmpty()) {
+            message += "; no response from " + String.join(", ", all.missingNodes());
+        }
+        request.respondError(404, "no-connection", message, "");
         return null;
     }
 
-    private void show(AdminRequest request, Messaging messaging, List<ClientConnection> all) {
+    private void show(AdminRequest request, Messaging messaging, Listing all) {
         ClientConnection connection = findConnection(request, all);
         if (connection != null) {
             List<ChannelDetailsJson> details =
@@ -230,7 +239,7 @@ final class ConnectionCalls {
         }
     }
 
-    private static void close(AdminRequest request, Messaging messaging, List<ClientConnection> all)
+    private static void close(AdminRequest request, Messaging messaging, Listing all)
             throws BadRequestException {
         String reason = parseReason(request);
         ClientConnection connection = findConnection(request, all);
@@ -245,8 +254,7 @@ final class ConnectionCalls {
         }
     }
 
-    private static void closeChannel(
-            AdminRequest request, Messaging messaging, List<ClientConnection> all)
+    private static void closeChannel(AdminRequest request, Messaging messaging, Listing all)
             throws BadRequestException {
         String reason = parseReason(request);
         ClientConnection connection = findConnection(request, all);

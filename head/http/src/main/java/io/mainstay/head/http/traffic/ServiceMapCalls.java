@@ -11,6 +11,7 @@ import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.Listing;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -93,13 +94,21 @@ record ServiceMapCalls(AdminContext context) {
             CompletableFuture<List<ClientConnection>> connections =
                     messaging == null
                             ? CompletableFuture.completedFuture(List.of())
-                            : messaging.clients().clusterConnections();
+                            : messaging
+                                    .clients()
+                                    .clusterConnections()
+                                    .thenApply(this::warnIfIncomplete);
             CompletableFuture<List<Details>> groups =
                     topics == null
                             ? CompletableFuture.completedFuture(List.of())
                             : readGroups(topics.groups().admin());
             return CompletableFuture.allOf(flows, connections, groups)
                     .thenApply(_ -> new Inputs(flows.join(), connections.join(), groups.join()));
+        }
+
+        private List<ClientConnection> warnIfIncomplete(Listing listing) {
+            warnings.addAll(listing.warnings());
+            return listing.connections();
         }
 
         private CompletableFuture<List<Details>> readGroups(ConsumerGroupAdmin admin) {
