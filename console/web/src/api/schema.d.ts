@@ -1157,6 +1157,10 @@ export interface Access {
    * @maxItems 1000
    */
   clients: AnonymousClient[];
+  /**
+   * The reasons why `clients` is incomplete; empty if it is complete.
+   */
+  warnings: string[];
 }
 /**
  * A network whose clients use a listener without credentials.

@@ -68,13 +68,21 @@ public final class LockoutWarnings {
 
     private static String warning(@Nullable Object response, Collection<String> ports) {
         String names = clientNames(response, ports::contains);
-        return names.isEmpty()
-                ? ""
-                : "This turns on authentication for "
-                        + String.join(", ", ports)
-                        + ". These clients will be rejected until they send credentials: "
-                        + names
-                        + ".";
+        List<?> gaps = CliJson.list(response, "warnings");
+        if (ports.isEmpty() || (names.isEmpty() && gaps.isEmpty())) {
+            return "";
+        }
+        StringJoiner warning = new StringJoiner(" ");
+        warning.add("This turns on authentication for " + String.join(", ", ports) + ".");
+        if (!names.isEmpty()) {
+            warning.add(
+                    "These clients will be rejected until they send credentials: " + names + ".");
+        }
+        if (!gaps.isEmpty()) {
+            warning.add("Clients that are not listed may be affected:");
+            gaps.forEach(gap -> warning.add(TextTable.text(gap)));
+        }
+        return warning.toString();
     }
 
     /// Lists the unauthenticated clients of the listeners by protocol, as in

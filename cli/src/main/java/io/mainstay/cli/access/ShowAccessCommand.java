@@ -25,6 +25,7 @@ final class ShowAccessCommand extends AdminCommand {
     protected int run(AdminClient client) {
         Object response = client.get(LockoutWarnings.ACCESS_PATH);
         show(response, () -> table(response));
+        printWarnings(response);
         return ExitCode.OK;
     }
 

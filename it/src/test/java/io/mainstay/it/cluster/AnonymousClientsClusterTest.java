@@ -33,4 +33,19 @@ class AnonymousClientsClusterTest {
             assertThat(created.err()).contains("will be rejected", "redis: cart (1)");
         }
     }
+
+    @Test
+    void firstUserWarnsAboutANodeThatDoesNotRespond(@TempDir Path home) throws Exception {
+        try (var cluster = TestCluster.embedded(home, 2)) {
+            // The second of two nodes has no vote.
+            cluster.stop(2);
+            var cli = new InProcessCli(Map.of("MAINSTAY_SERVER", cluster.node(1).httpUrl()));
+
+            assertThat(cli.run("access", "show").err()).contains("incomplete");
+            CliRunner.Result created = cli.run("user", "create", "root");
+
+            assertThat(created.exitCode()).as(created.err()).isZero();
+            assertThat(created.err()).contains("turns on authentication", "incomplete");
+        }
+    }
 }

@@ -5087,13 +5087,14 @@ components:
     Access:
       description: "The access rule of each port, and the clients that connected without credentials."
       type: object
-      required: [users, openTo, keptOpen, networks, clients]
+      required: [users, openTo, keptOpen, networks, clients, warnings]
       properties:
         users: { type: boolean, description: Whether any users exist. }
         openTo: { type: object, description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.", additionalProperties: { type: string } }
         keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
         networks: { type: array, items: { $ref: "#/components/schemas/NetworkRule" }, maxItems: 255, description: "The network rules of the caller's namespaces." }
         clients: { type: array, items: { $ref: "#/components/schemas/AnonymousClient" }, maxItems: 1000, description: The clients that connected to an open port. }
+        warnings: { type: array, items: { type: string }, description: "The reasons why `clients` is incomplete; empty if it is complete." }
     Protocol:
       description: A protocol that clients log in to, on any of its ports.
       type: string

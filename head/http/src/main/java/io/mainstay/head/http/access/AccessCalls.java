@@ -67,11 +67,13 @@ final class AccessCalls {
                         this::update));
     }
 
+    private record FoundClients(List<AnonymousClientJson> clients, List<String> warnings) {}
+
     private void show(AdminRequest request) {
-        request.whenDone(findAnonymousClients(request), clients -> show(request, clients));
+        request.whenDone(findAnonymousClients(request), found -> show(request, found));
     }
 
-    private void show(AdminRequest request, List<AnonymousClientJson> clients) {
+    private void show(AdminRequest request, FoundClients found) {
         List<String> keptOpen =
                 access.portPolicy().keptOpen().stream()
                         .map(AuthPort::externalName)
@@ -84,7 +86,8 @@ final class AccessCalls {
                         ports.describe(),
                         keptOpen,
                         networkRules(request),
-                        clients));
+                        found.clients(),
+                        found.warnings()));
     }
 
     private List<NetworkRuleJson> networkRules(AdminRequest request) {
@@ -94,16 +97,15 @@ final class AccessCalls {
                 .toList();
     }
 
-    private CompletableFuture<List<AnonymousClientJson>> findAnonymousClients(
-            AdminRequest request) {
+    private CompletableFuture<FoundClients> findAnonymousClients(AdminRequest request) {
         Map<String, String> open = ports.openProtocols();
         if (open.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(new FoundClients(List.of(), List.of()));
         }
         AnonymousClients clients = new AnonymousClients(open, request.principal());
         clients.addInstances(registry);
         if (traffic == null) {
-            return CompletableFuture.completedFuture(clients.toJson());
+            return CompletableFuture.completedFuture(new FoundClients(clients.toJson(), List.of()));
         }
         String agent = Objects.requireNonNullElse(request.http().getHeader("User-Agent"), "");
         return traffic.connections("", "")
@@ -111,7 +113,7 @@ final class AccessCalls {
                         traffic.protocols(),
                         (connections, totals) -> {
                             clients.addConnections(connections, totals.all(), agent);
-                            return clients.toJson();
+                            return new FoundClients(clients.toJson(), totals.warnings());
                         });
     }
 
