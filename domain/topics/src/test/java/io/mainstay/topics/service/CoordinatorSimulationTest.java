@@ -55,7 +55,7 @@ class CoordinatorSimulationTest {
                 "offsetsAndTransactionsHoldWhileLeadersChange",
                 1,
                 3,
-                () -> FaultMix.onlyNewLeaders(6_000, 100));
+                () -> FaultMix.onlyNewLeaders(12_000, 100));
     }
 
     @Test
