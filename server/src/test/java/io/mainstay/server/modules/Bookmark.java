@@ -15,7 +15,7 @@ public record Bookmark(
 
     public static final Table<Bookmark> TABLE =
             Table.of(
-                    1,
+                    1_000,
                     "bookmark",
                     new Bookmark("wiki", "https://wiki.example", 1L, true, List.of("docs")));
 
