@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.InProcessCli;
+import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 @Timeout(600)
@@ -25,9 +27,13 @@ class AnonymousClientsClusterTest {
                     .write("CLIENT SETNAME cart\r\n".getBytes(StandardCharsets.UTF_8));
             assertThat(redis.getInputStream().readNBytes(5)).asString().isEqualTo("+OK\r\n");
 
-            CliRunner.Result created =
-                    new InProcessCli(Map.of("MAINSTAY_SERVER", cluster.node(1).httpUrl()))
-                            .run("user", "create", "root");
+            var cli = new InProcessCli(Map.of("MAINSTAY_SERVER", cluster.node(1).httpUrl()));
+            Conditions.await(
+                    "the new node to respond to the first",
+                    Duration.ofMinutes(1),
+                    () -> cli.run("access", "show").err().isEmpty());
+
+            CliRunner.Result created = cli.run("user", "create", "root");
 
             assertThat(created.exitCode()).as(created.err()).isZero();
             assertThat(created.err()).contains("will be rejected", "redis: cart (1)");
