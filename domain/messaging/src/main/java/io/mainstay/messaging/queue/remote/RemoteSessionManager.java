@@ -52,7 +52,8 @@ public final class RemoteSessionManager {
     /// Sessions that may have to fail over from the local leader, by raft group.
     private final Map<Integer, Set<FailoverSession>> failoverSessions = new ConcurrentHashMap<>();
 
-    /// The channels that wait for a leader, and since when.
+    /// The channels that wait for a leader, and since when. An entry changes only under its
+    /// channel's lock; otherwise a removal could undo the wait that a later disconnect began.
     private final Map<LeaderChannel, Long> awaitingLeader =
             new ConcurrentSkipListMap<>(LeaderChannel.CREATION_ORDER);
 
@@ -272,7 +273,6 @@ public final class RemoteSessionManager {
                                             ? NODE_LOST_TIMEOUT_MS
                                             : leaderTimeoutMs);
                     if (channel.isOpen()) {
-                        awaitingLeader.remove(channel);
                         return;
                     }
                     if (since <= cutoffMs) {
