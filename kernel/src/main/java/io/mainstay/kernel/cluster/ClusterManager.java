@@ -78,6 +78,7 @@ public final class ClusterManager implements AutoCloseable {
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private volatile SortedMap<String, String> clients = new TreeMap<>();
     private final AtomicBoolean seedJoinsEnabled = new AtomicBoolean();
+    private volatile boolean isStartPublished;
     private volatile CompletableFuture<?> publishing = CompletableFuture.completedFuture(null);
 
     private ClusterManager(
@@ -357,7 +358,7 @@ public final class ClusterManager implements AutoCloseable {
             reconciler.reconcile();
             caManager.rotateIfExpiring(opened);
             enableSeedJoins(opened);
-            publishListeners(opened.nodeId());
+            republishIfOutdated(opened.nodeId());
         }
     }
 
@@ -378,7 +379,7 @@ public final class ClusterManager implements AutoCloseable {
     public synchronized void onStarted(Map<String, String> listeners) {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
         clients = new TreeMap<>(listeners);
-        commands = new MemberCommandSubmitter(opened.meta());
+        commands = new MemberCommandSubmitter(opened.meta(), machine, formatLevel);
         machine.addListener(this::onMembersChanged);
         onMembersChanged();
         SeedNodes seeds = seedNodes;
@@ -404,13 +405,16 @@ public final class ClusterManager implements AutoCloseable {
         clients = new TreeMap<>(listeners);
     }
 
-    /// Compares with the stored member each time, because a concurrent change may overwrite it.
-    private void publishListeners(int self) {
+    /// Compares with the stored member each time, because an update may have failed.
+    private void republishIfOutdated(int self) {
         ClusterMember known = machine.members().byNode().get(self);
+        if (known == null || !publishing.isDone()) {
+            return;
+        }
         long heapBytes = reportedHeapBytes();
-        if (known != null
-                && (!known.listeners().equals(clients) || known.heapBytes() != heapBytes)
-                && publishing.isDone()) {
+        if (!isStartPublished && !address().isEmpty()) {
+            publishing = publishOwnMember(address());
+        } else if (!known.listeners().equals(clients) || known.heapBytes() != heapBytes) {
             publishing =
                     updateMember(
                             self, member -> member.withListeners(clients).withHeapBytes(heapBytes));
@@ -429,7 +433,7 @@ public final class ClusterManager implements AutoCloseable {
         }
         caManager
                 .ensureCa(opened, () -> listen(address()))
-                .thenCompose(ca -> requireSuccess(publishOwnMember(address())))
+                .thenCompose(ca -> publishOwnMember(address()))
                 .whenComplete(
                         (result, failure) -> {
                             if (failure == null) {
@@ -451,24 +455,42 @@ public final class ClusterManager implements AutoCloseable {
         return Check.present(commands, "the node is starting");
     }
 
-    private CompletableFuture<MemberOutcome> publishOwnMember(String own) {
+    private CompletableFuture<ClusterMember> publishOwnMember(String own) {
+        int self = Check.present(groups, "raft groups are not open").nodeId();
+        return requireSuccess(
+                        machine.members().byNode().containsKey(self)
+                                ? commands()
+                                        .update(
+                                                self,
+                                                known -> ownMember(own, listenersAndFlags(known)))
+                                : commands()
+                                        .submit(new MemberCommand.Started(ownMember(own, clients))))
+                .thenApply(
+                        member -> {
+                            isStartPublished = true;
+                            return member;
+                        });
+    }
+
+    /// Only the first update after a start ends a drain.
+    private SortedMap<String, String> listenersAndFlags(ClusterMember known) {
+        return isStartPublished
+                ? known.withListeners(clients).clients()
+                : known.clientsAfterRestart(clients);
+    }
+
+    private ClusterMember ownMember(String own, SortedMap<String, String> listenersAndFlags) {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
-        ClusterMember known = machine.members().byNode().get(opened.nodeId());
-        return commands()
-                .submit(
-                        new MemberCommand.Started(
-                                new ClusterMember(
-                                                opened.nodeId(),
-                                                name(),
-                                                opened.directoryId(),
-                                                own,
-                                                known == null
-                                                        ? clients
-                                                        : known.clientsAfterRestart(clients),
-                                                zone,
-                                                release,
-                                                FormatLevel.NEWEST)
-                                        .withHeapBytes(reportedHeapBytes())));
+        return new ClusterMember(
+                        opened.nodeId(),
+                        name(),
+                        opened.directoryId(),
+                        own,
+                        listenersAndFlags,
+                        zone,
+                        release,
+                        FormatLevel.NEWEST)
+                .withHeapBytes(reportedHeapBytes());
     }
 
     /// Called on the apply thread when a member was added, removed or changed its address.
@@ -521,7 +543,7 @@ public final class ClusterManager implements AutoCloseable {
                     .ensureCa(opened, () -> listen(address()))
                     .thenCompose(
                             ca ->
-                                    requireSuccess(publishOwnMember(address))
+                                    publishOwnMember(address)
                                             .thenCompose(result -> invite(secret, expiryMs))
                                             .thenApply(
                                                     invited -> JoinToken.of(ca, secret).encode()));
@@ -595,10 +617,7 @@ public final class ClusterManager implements AutoCloseable {
 
     private CompletableFuture<ClusterMember> updateMember(
             int node, UnaryOperator<ClusterMember> to) {
-        ClusterMember member = members().byNode().get(node);
-        return member == null
-                ? CompletableFuture.failedFuture(new IOException("There is no node " + node + "."))
-                : requireSuccess(commands().submit(new MemberCommand.Started(to.apply(member))));
+        return requireSuccess(commands().update(node, to));
     }
 
     /// Rotates the CA and reissues all node certificates while the nodes stay connected. A failure

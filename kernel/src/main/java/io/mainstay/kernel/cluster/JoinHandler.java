@@ -158,8 +158,12 @@ final class JoinHandler {
                                     "{} Start it on its old data directory, or run: mainstay cluster remove {} --lose-data",
                                     reason,
                                     member.node());
-                            return commands.submit(
-                                    new MemberCommand.Started(member.withLeaving(1, false)));
+                            return commands.update(
+                                    member.node(),
+                                    current ->
+                                            current.isLeaving()
+                                                    ? current
+                                                    : current.withLeaving(1, false));
                         });
     }
 

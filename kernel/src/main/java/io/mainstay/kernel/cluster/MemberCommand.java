@@ -36,6 +36,12 @@ public sealed interface MemberCommand {
     @Tag(3)
     record Started(ClusterMember member) implements MemberCommand {}
 
+    /// Like [Started], but only if the stored member equals `expected`. Otherwise an update that was
+    /// built from an older view would undo a concurrent one.
+    @Tag(8)
+    @Since(FormatLevel.V0_4)
+    record UpdateIf(ClusterMember expected, ClusterMember member) implements MemberCommand {}
+
     /// Removes a node from the cluster.
     @Tag(4)
     record Leave(int node) implements MemberCommand {}

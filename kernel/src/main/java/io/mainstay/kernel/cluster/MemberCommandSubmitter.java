@@ -1,6 +1,7 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 
 /// Proposes [MemberCommand]s to the `meta` raft group.
 final class MemberCommandSubmitter {
@@ -20,9 +23,15 @@ final class MemberCommandSubmitter {
 
     private static final long MAX_PENDING_BYTES = 1 << 20;
 
-    private final CommandWriter<MemberOutcome> writer;
+    private static final int MAX_UPDATE_ATTEMPTS = 20;
 
-    MemberCommandSubmitter(RaftGroup meta) {
+    private final CommandWriter<MemberOutcome> writer;
+    private final MembersMachine machine;
+    private final IntSupplier formatLevel;
+
+    MemberCommandSubmitter(RaftGroup meta, MembersMachine machine, IntSupplier formatLevel) {
+        this.machine = machine;
+        this.formatLevel = formatLevel;
         this.writer = new CommandWriter<>(meta, MachineId.MEMBERS, MAX_PENDING_BYTES);
     }
 
@@ -34,6 +43,31 @@ final class MemberCommandSubmitter {
                 EncodedCommand.of(MemberCommand.CODEC, command, true),
                 result -> done.complete(outcomeOf(result)));
         return done;
+    }
+
+    /// Changes a member. After a concurrent update, `change` is called again with its result.
+    CompletableFuture<MemberOutcome> update(int node, UnaryOperator<ClusterMember> change) {
+        return update(node, change, 1);
+    }
+
+    private CompletableFuture<MemberOutcome> update(
+            int node, UnaryOperator<ClusterMember> change, int attempt) {
+        ClusterMember known = machine.members().byNode().get(node);
+        if (known == null) {
+            return CompletableFuture.completedFuture(
+                    new MemberOutcome.Rejected("There is no node " + node + "."));
+        }
+        ClusterMember changed = change.apply(known);
+        if (formatLevel.getAsInt() < FormatLevel.V0_4) {
+            return submit(new MemberCommand.Started(changed));
+        }
+        return submit(new MemberCommand.UpdateIf(known, changed))
+                .thenCompose(
+                        outcome ->
+                                outcome.equals(MemberOutcome.Rejected.CONFLICT)
+                                                && attempt < MAX_UPDATE_ATTEMPTS
+                                        ? update(node, change, attempt + 1)
+                                        : CompletableFuture.completedFuture(outcome));
     }
 
     private static MemberOutcome outcomeOf(Result<MemberOutcome> result) {

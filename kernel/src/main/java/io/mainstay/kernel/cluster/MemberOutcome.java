@@ -9,5 +9,8 @@ public sealed interface MemberOutcome {
     /// The command changed nothing.
     ///
     /// @param reason a user-facing message
-    record Rejected(String reason) implements MemberOutcome {}
+    record Rejected(String reason) implements MemberOutcome {
+        /// The condition of a [MemberCommand.UpdateIf] does not hold.
+        static final Rejected CONFLICT = new Rejected("The node was changed concurrently; retry.");
+    }
 }

@@ -12,6 +12,7 @@ import io.mainstay.kernel.cluster.MemberCommand.Leave;
 import io.mainstay.kernel.cluster.MemberCommand.LeaveIfRedundant;
 import io.mainstay.kernel.cluster.MemberCommand.RotateCa;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
+import io.mainstay.kernel.cluster.MemberCommand.UpdateIf;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.DataGroup;
@@ -75,6 +76,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
                     case Invite invite -> invite(invite, timeMs);
                     case Join join -> join(join, timeMs);
                     case Started(ClusterMember member) -> start(member);
+                    case UpdateIf update -> updateIf(update);
                     case Leave(int node) -> leave(node);
                     case LeaveIfRedundant(int node) -> leaveIfRedundant(node);
                     case InitCa(byte[] secret) -> {
@@ -140,6 +142,12 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
             state = state.with(updated);
         }
         return new MemberOutcome.Done(updated);
+    }
+
+    private MemberOutcome updateIf(UpdateIf update) {
+        return update.expected().equals(state.byNode().get(update.expected().node()))
+                ? start(update.member())
+                : MemberOutcome.Rejected.CONFLICT;
     }
 
     private MemberOutcome leaveIfRedundant(int node) {

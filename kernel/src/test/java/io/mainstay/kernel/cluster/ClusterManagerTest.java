@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.MemoryTree;
+import io.mainstay.kernel.cluster.ClusterMember.ReplicaPreference;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMigration;
@@ -31,6 +32,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -97,6 +100,7 @@ class ClusterManagerTest {
         groups.start();
         assertThat(groups.awaitReady(READY)).isTrue();
         MetaBootstrap.bootstrap(groups.meta(), placement, "0", 0).get(30, TimeUnit.SECONDS);
+        cluster.setFormatLevel(() -> placement.placement().level());
         cluster.onStarted(Map.of());
         return node;
     }
@@ -155,6 +159,39 @@ class ClusterManagerTest {
         Node one = start("one", null);
         assertThat(start("", invitation(one)).cluster.name()).isEqualTo("node-2");
         await(() -> one.cluster.nameOf(2).equals("node-2"));
+    }
+
+    @Test
+    void concurrentUpdatesOfAMemberAreAllKept() throws Exception {
+        Node one = start("one", null);
+        Node two = start("two", invitation(one));
+        for (int round = 1; round <= 20; round++) {
+            boolean drained = round % 2 == 1;
+            ReplicaPreference preference =
+                    drained ? ReplicaPreference.ELSEWHERE : ReplicaPreference.WANTED;
+            CompletableFuture.allOf(
+                            one.cluster.drain(1, drained),
+                            two.cluster.setReplicaPreference(1, preference),
+                            two.cluster.setPreferredLeader(1, Set.of(round)))
+                    .get(60, TimeUnit.SECONDS);
+            // Changes nothing, and returns the current member.
+            ClusterMember stored = one.cluster.drain(1, drained).get(60, TimeUnit.SECONDS);
+            assertThat(stored.replicaPreference()).isEqualTo(preference);
+            assertThat(stored.preferredLeaderGroups()).containsExactly(round);
+        }
+    }
+
+    @Test
+    void drainSurvivesAnInvitationAndEndsWithARestart() throws Exception {
+        Node one = start("one", null);
+        invitation(one);
+        one.cluster.drain(1, true).get(60, TimeUnit.SECONDS);
+        invitation(one);
+        assertThat(one.cluster.members().byNode().get(1).isDrained()).isTrue();
+        nodes.remove(one);
+        one.close();
+        Node again = start("one", null);
+        await(() -> !again.cluster.members().byNode().get(1).isDrained());
     }
 
     @Test

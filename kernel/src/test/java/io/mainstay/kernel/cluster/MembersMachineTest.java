@@ -8,6 +8,7 @@ import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
 import io.mainstay.kernel.cluster.MemberCommand.LeaveIfRedundant;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
+import io.mainstay.kernel.cluster.MemberCommand.UpdateIf;
 import io.mainstay.kernel.cluster.MemberOutcome.Done;
 import io.mainstay.kernel.cluster.MemberOutcome.Rejected;
 import io.mainstay.kernel.placement.DataGroupCommand;
@@ -166,6 +167,18 @@ class MembersMachineTest {
                 .containsExactly(2);
         apply(new Started(member(2, "b")));
         assertThat(machine.members().byNode().get(2).isDrained()).isFalse();
+    }
+
+    @Test
+    void updateFromAnOlderViewIsRejected() {
+        ClusterMember before = member(1, "a");
+        ClusterMember drained = before.withDrained(true);
+        assertThat(apply(new UpdateIf(before, drained))).isEqualTo(new Done(drained));
+        assertThat(apply(new UpdateIf(before, before.withHeapBytes(1))))
+                .isEqualTo(Rejected.CONFLICT);
+        assertThat(apply(new UpdateIf(member(2, "b"), member(2, "b"))))
+                .isEqualTo(Rejected.CONFLICT);
+        assertThat(machine.members().byNode()).isEqualTo(Map.of(1, drained));
     }
 
     @Test
