@@ -451,6 +451,16 @@ public final class ClusterManager implements AutoCloseable {
         platform.threads().startVirtual("mainstay-cluster-work", task);
     }
 
+    /// The admin API opens before [#onStarted].
+    private synchronized boolean isStarting() {
+        return commands == null;
+    }
+
+    private static <T> CompletableFuture<T> rejectWhileStarting() {
+        return CompletableFuture.failedFuture(
+                new IOException("This node is starting: retry when it is ready."));
+    }
+
     private synchronized MemberCommandSubmitter commands() {
         return Check.present(commands, "the node is starting");
     }
@@ -530,6 +540,9 @@ public final class ClusterManager implements AutoCloseable {
     ///     empty, if this node already has peers
     /// @return the join token; a failure carries a user-facing message
     public CompletableFuture<String> invite(String own) {
+        if (isStarting()) {
+            return rejectWhileStarting();
+        }
         if (!peersEnabled) {
             return CompletableFuture.failedFuture(
                     new IOException("This node cannot invite other nodes: peer.enabled is false."));
@@ -581,7 +594,9 @@ public final class ClusterManager implements AutoCloseable {
     /// Removes a node from the cluster, see [MemberCommand.LeaveIfRedundant].
     public CompletableFuture<ClusterMember> remove(int node, boolean mayLoseData) {
         boolean onlyIfRedundant = !mayLoseData && intent.get().isPresent();
-        return requireSuccess(commands().submit(MemberCommand.leave(node, onlyIfRedundant)));
+        return isStarting()
+                ? rejectWhileStarting()
+                : requireSuccess(commands().submit(MemberCommand.leave(node, onlyIfRedundant)));
     }
 
     /// Drains or undrains a node. A drained node leads no raft group that another node can take
@@ -617,14 +632,14 @@ public final class ClusterManager implements AutoCloseable {
 
     private CompletableFuture<ClusterMember> updateMember(
             int node, UnaryOperator<ClusterMember> to) {
-        return requireSuccess(commands().update(node, to));
+        return isStarting() ? rejectWhileStarting() : requireSuccess(commands().update(node, to));
     }
 
     /// Rotates the CA and reissues all node certificates while the nodes stay connected. A failure
     /// carries a user-facing message, and a retry resumes the rotation.
     public CompletableFuture<Void> rotateCa() {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
-        return caManager.rotate(opened);
+        return isStarting() ? rejectWhileStarting() : caManager.rotate(opened);
     }
 
     /// Removes all other members, which belong to this node's previous cluster. If they return,

@@ -69,6 +69,12 @@ class ClusterManagerTest {
     }
 
     private Node start(String name, @Nullable JoinTarget to) throws Exception {
+        Node node = open(name, to);
+        node.cluster.onStarted(Map.of());
+        return node;
+    }
+
+    private Node open(String name, @Nullable JoinTarget to) throws Exception {
         Platform platform = platform(name.isEmpty() ? "unnamed" : name);
         SegmentedJournal journal =
                 SegmentedJournal.open(new JournalConfig(SEGMENT_BYTES, 0), platform);
@@ -101,7 +107,6 @@ class ClusterManagerTest {
         assertThat(groups.awaitReady(READY)).isTrue();
         MetaBootstrap.bootstrap(groups.meta(), placement, "0", 0).get(30, TimeUnit.SECONDS);
         cluster.setFormatLevel(() -> placement.placement().level());
-        cluster.onStarted(Map.of());
         return node;
     }
 
@@ -178,6 +183,21 @@ class ClusterManagerTest {
             ClusterMember stored = one.cluster.drain(1, drained).get(60, TimeUnit.SECONDS);
             assertThat(stored.replicaPreference()).isEqualTo(preference);
             assertThat(stored.preferredLeaderGroups()).containsExactly(round);
+        }
+    }
+
+    @Test
+    void startingNodeRejectsChangesWithAReason() throws Exception {
+        ClusterManager starting = open("one", null).cluster;
+        for (CompletableFuture<?> change :
+                List.of(
+                        starting.drain(1, true),
+                        starting.remove(1, false),
+                        starting.invite(""),
+                        starting.rotateCa())) {
+            assertThatThrownBy(change::join)
+                    .hasCauseInstanceOf(IOException.class)
+                    .hasMessageContaining("starting");
         }
     }
 
