@@ -296,9 +296,16 @@ class MonitoringTest {
                             "MAINSTAY_AMQP_PORT",
                             "" + node.amqpPort(),
                             "MAINSTAY_KAFKA_PORT",
-                            "" + other.getLocalPort());
+                            "" + other.getLocalPort(),
+                            // The defaults are ephemeral ports, and may equal one of the above.
+                            "MAINSTAY_DTM_PORT",
+                            "0",
+                            "MAINSTAY_DTM_GRPC_PORT",
+                            "0");
             String data = directory.resolve("node/data").toString();
-            assertThat(new CliRunner(directory).run(ports, "doctor", "--data", data).out())
+            CliRunner.Result doctor = new CliRunner(directory).run(ports, "doctor", "--data", data);
+            assertThat(doctor.out())
+                    .as("%s", doctor)
                     .containsPattern("port-amqp +ok")
                     .containsPattern("port-kafka +warn");
         }
