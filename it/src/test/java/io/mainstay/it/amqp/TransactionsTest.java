@@ -206,8 +206,8 @@ class TransactionsTest {
         ExpectedClose.verify(
                 ExpectedClose.channel(406, "partial tx completion"), channel, channel::txCommit);
         Channel reader = amqp.channel();
-        assertThat(AmqpTestContext.drain(reader, full)).containsExactly("a");
-        assertThat(AmqpTestContext.drain(reader, other)).containsExactly("c");
+        assertThat(AmqpTestContext.drain(reader, full)).isEmpty();
+        assertThat(AmqpTestContext.drain(reader, other)).isEmpty();
     }
 
     @Test

@@ -229,6 +229,52 @@ class OpenWireTest extends ActiveMqClientCases {
         }
     }
 
+    /// Declared queues are spread over the raft groups. The large messages take several log entries.
+    @Test
+    void commitOverDeclaredQueuesIsAllOrNothing() throws Exception {
+        declareQueueForOneMessage();
+        List<String> others = List.of(name + ".a", name + ".b", name + ".c");
+        try (var connection = amqp()) {
+            for (String other : others) {
+                connection.createChannel().queueDeclare(other, true, false, false, null);
+            }
+        }
+        Session plain = session();
+        send(plain, plain.createQueue(name), "filler");
+        for (String other : others) {
+            send(plain, plain.createQueue(other), "input");
+        }
+        String large = "a".repeat(MESSAGE_MAX_BYTES - 1_000);
+
+        assertThatThrownBy(replaceInputs(others, "rolled back", large)::commit)
+                .isInstanceOf(JMSException.class);
+        Session emptying = session(Session.SESSION_TRANSACTED);
+        MessageConsumer ofFull = emptying.createConsumer(emptying.createQueue(name));
+        expect(ofFull, "filler");
+        emptying.commit();
+        replaceInputs(others, "committed", large).commit();
+
+        expect(ofFull, "committed");
+        for (String other : others) {
+            expect(plain.createConsumer(plain.createQueue(other)), "committed", large, large);
+        }
+    }
+
+    /// Returns the session of the open transaction, which also sends to the queue for one message.
+    private Session replaceInputs(List<String> queues, String text, String large)
+            throws JMSException {
+        Session session = session("prefetchPolicy.all=0", Session.SESSION_TRANSACTED);
+        for (String each : queues) {
+            Queue queue = session.createQueue(each);
+            expect(session.createConsumer(queue), "input");
+            for (String body : List.of(text, large, large)) {
+                session.createProducer(queue).send(session.createTextMessage(body));
+            }
+        }
+        send(session, session.createQueue(name), text);
+        return session;
+    }
+
     @Test
     void scheduledMessageWaitsForSpaceInItsQueue() throws Exception {
         declareQueueForOneMessage();

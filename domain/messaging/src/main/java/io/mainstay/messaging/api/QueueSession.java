@@ -102,10 +102,10 @@ public interface QueueSession extends AutoCloseable {
     void inspect(
             QueueView queue, Consumer<QueueStats> done, Consumer<Result.Rejected<?>> onFailure);
 
-    /// Commits a transaction's publishes and settlements. For the queues of one raft group this is
-    /// atomic: after a crash, either all of them or none have taken effect. `done` receives true
-    /// when everything is durable, or is in memory if the messages and queues require no more than
-    /// that.
+    /// Commits a transaction's publishes and settlements atomically: all of them take effect, or
+    /// none. Streams with `x-topic` commit separately, as do all raft groups below format level 6.
+    /// `done` receives true when everything is durable, or is in memory if the messages and queues
+    /// require no more than that. After false, the caller requeues the deliveries.
     void commit(Transaction transaction, Consumer<Boolean> done);
 
     /// Cancels the consumers and requeues the unacked messages in their original order.
@@ -263,7 +263,8 @@ public interface QueueSession extends AutoCloseable {
                 @Nullable QueueConsumer consumer,
                 long sequence,
                 Settlement settlement) {
-            /// Whether a rejected publish aborts the settlement. In AMQP 0-9-1 it does not.
+            /// Whether the transaction fails if the client has lost the message. In AMQP 0-9-1 it does
+            /// not. Below format level 6, a full queue aborts only such transactions.
             public boolean isAllOrNothing() {
                 return queue.isJms() || (consumer != null && consumer.hasOptions());
             }

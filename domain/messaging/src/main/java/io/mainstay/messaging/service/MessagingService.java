@@ -126,7 +126,9 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 new TopicStreamService(
                         platform.clock(), platform.memory().pool(PoolKind.STREAM_CACHE));
         this.consumerTimeoutMs = consumerTimeout.toMillis();
-        this.router = new QueueGroupRouter(platform, hosted, this::topology);
+        this.router =
+                new QueueGroupRouter(
+                        platform, hosted, this::topology, () -> formatLevel.getAsInt());
         this.ticker = new QueueTicker(hosted, router);
     }
 
@@ -302,6 +304,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
     ///
     /// @param lostGroups supplies the ids of the raft groups that will never have a replica again
     void startOrphanedQueueCleanup(ServiceRuntime runtime, Supplier<Set<Integer>> lostGroups) {
+        router.setLostGroups(lostGroups);
         OrphanedQueueCleanup cleanup =
                 new OrphanedQueueCleanup(lostGroups, this::topologyView, router::deleteQueue);
         runtime.every(ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);

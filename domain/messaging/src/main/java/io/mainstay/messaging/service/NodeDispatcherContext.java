@@ -8,10 +8,12 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
@@ -123,6 +125,21 @@ record NodeDispatcherContext(
     @Override
     public boolean supportsHandoffs() {
         return formatLevel.getAsInt() >= QueueCommandCodec.HANDOFF_VERSION;
+    }
+
+    @Override
+    public boolean supportsAtomicCommits() {
+        return formatLevel.getAsInt() >= CommitRole.LEVEL;
+    }
+
+    @Override
+    public QueueIngress forwardingIngress(int group) {
+        return router.ingress(group);
+    }
+
+    @Override
+    public boolean isLost(int group) {
+        return router.isLost(group);
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Routes publishes and sessions to the leader of a queue's raft group: directly if only this node
@@ -53,13 +54,20 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
 
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
+    private final IntSupplier formatLevel;
+    private volatile Supplier<Set<Integer>> lostGroups = Set::of;
     private volatile DelayClock delayClock = DelayClock.GROUP_TIME;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
     /// Access to queues through other nodes; `null` until [#connectToPeers].
     private volatile @Nullable RemoteQueueService remoteQueues;
 
-    QueueGroupRouter(Platform platform, HostedQueueGroups hosted, Supplier<Topology> topology) {
+    QueueGroupRouter(
+            Platform platform,
+            HostedQueueGroups hosted,
+            Supplier<Topology> topology,
+            IntSupplier formatLevel) {
+        this.formatLevel = formatLevel;
         this.platform = platform;
         this.hosted = hosted;
         this.topology = topology;
@@ -133,6 +141,20 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     @Override
     public ThrottledQueues throttledQueues() {
         return throttledQueues;
+    }
+
+    @Override
+    public int formatLevel() {
+        return formatLevel.getAsInt();
+    }
+
+    void setLostGroups(Supplier<Set<Integer>> source) {
+        lostGroups = source;
+    }
+
+    /// See [DispatcherContext#isLost].
+    boolean isLost(int group) {
+        return lostGroups.get().contains(group);
     }
 
     void setDelayClock(DelayClock clock) {

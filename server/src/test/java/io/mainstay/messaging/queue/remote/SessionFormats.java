@@ -7,6 +7,8 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.message.PublishId;
+import io.mainstay.messaging.queue.command.CommitId;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.state.PublishReply;
 import io.mainstay.server.golden.GoldenFormat;
 import io.mainstay.server.golden.RecordingCalls;
@@ -26,7 +28,13 @@ public final class SessionFormats {
                                     SessionRequest.CODEC::encode,
                                     SessionRequest.CODEC::decode)
                             .withExamples(
-                                    List.of(commit(null), commit(new PublishId("publisher", 9))))
+                                    List.of(
+                                            commit(null),
+                                            commit(new PublishId("publisher", 9)),
+                                            new SessionRequest.CommitPhase(
+                                                    new CommitRole(
+                                                            new CommitId(14, 15), 1, List.of(2, 3)),
+                                                    commit(null))))
                             .exempting("ConsumerSpec.window"),
                     GoldenFormat.of(
                                     "peer/queue-response",
@@ -93,7 +101,7 @@ public final class SessionFormats {
         return new Call(isRequest, conversation, number, in.slice(in.position(), frameBytes));
     }
 
-    private static SessionRequest commit(PublishId id) {
+    private static SessionRequest.Commit commit(PublishId id) {
         ByteBuffer properties = ByteBuffer.allocate(2);
         ByteBuffer body = ByteBuffer.wrap(new byte[] {1, 2, 3});
         RemoteMessage message =

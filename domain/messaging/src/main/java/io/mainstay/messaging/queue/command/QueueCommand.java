@@ -2,6 +2,8 @@ package io.mainstay.messaging.queue.command;
 
 import io.mainstay.messaging.message.HandoffId;
 
+import java.util.List;
+
 /// A change to the contents of queues. A *sequence* identifies a message within its queue; its
 /// highest byte is the priority. See [MessageSequence].
 public sealed interface QueueCommand {
@@ -94,6 +96,25 @@ public sealed interface QueueCommand {
     /// @param ownsAcked whether the client still had every message that the transaction acks
     /// @param space triples of queue id, messages and body bytes that must fit within the queue's limits
     record Guard(boolean ownsAcked, long[] space) implements QueueCommand {}
+
+    /// Keeps the rest of its entry until a [Resolve], and reserves space for the messages. A
+    /// [Guard] before it checks that there is space.
+    ///
+    /// @param decider the raft group that gets the [Decide]
+    record Prepare(CommitId id, int decider) implements QueueCommand {}
+
+    /// Commits a transaction that is prepared in other raft groups, with the rest of its entry.
+    /// Fails like a [Guard] after an [AbortIfUndecided].
+    record Decide(CommitId id, List<Integer> prepared) implements QueueCommand {}
+
+    /// Prevents a later [Decide]. Replies `REJECTED` if the transaction has committed.
+    record AbortIfUndecided(CommitId id) implements QueueCommand {}
+
+    /// Applies or discards a prepared transaction. Has no effect on any other.
+    record Resolve(CommitId id, boolean committed) implements QueueCommand {}
+
+    /// Removes a decision that all other raft groups have applied.
+    record ForgetDecision(CommitId id) implements QueueCommand {}
 
     /// Removes these messages from the queue. Messages that are already settled are skipped.
     ///

@@ -4,10 +4,13 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.message.HandoffId;
+import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
+import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
+import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
 import io.mainstay.messaging.queue.command.QueueCommand.Guard;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
@@ -15,9 +18,11 @@ import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Open;
 import io.mainstay.messaging.queue.command.QueueCommand.OpenDelayed;
+import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
 import io.mainstay.messaging.queue.command.QueueCommand.Reserve;
+import io.mainstay.messaging.queue.command.QueueCommand.Resolve;
 import io.mainstay.messaging.queue.command.QueueCommand.Return;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommand.SettleDelayed;
@@ -27,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.LongStream;
 
 /// Encodes and decodes queue commands. Each starts with its kind (1 byte), followed by:
 ///
@@ -49,6 +56,10 @@ import java.nio.charset.StandardCharsets;
 /// guard    ownsAcked (8) | for each queue: queue (8), messages (8), bytes (8)
 /// begin    source (8) | key (8) | detail (8) | publisher (8) | sequence (8)
 /// handoff  publisher (8) | sequence (8) | a publish or chunked command, including its kind
+/// prepare  process (8) | number (8) | decider (8)
+/// decide   process (8) | number (8) | raft groups (8 each)
+/// resolve  process (8) | number (8) | committed (8)
+/// abort, forget   process (8) | number (8)
 /// ```
 public final class QueueCommandCodec {
 
@@ -83,6 +94,11 @@ public final class QueueCommandCodec {
     private static final byte GUARD = 37;
     private static final byte BEGIN_HANDOFF = 38;
     private static final byte HANDOFF = 39;
+    private static final byte PREPARE = 40;
+    private static final byte DECIDE = 41;
+    private static final byte ABORT_IF_UNDECIDED = 42;
+    private static final byte RESOLVE = 43;
+    private static final byte FORGET_DECISION = 44;
 
     /// The format version of [BeginHandoff] and [Handoff] commands.
     public static final int HANDOFF_VERSION = FormatLevel.V0_4;
@@ -133,6 +149,22 @@ public final class QueueCommandCodec {
                     encodeLongs(GUARD, ownsAcked ? 1 : 0, space);
             case BeginHandoff(long source, long key, long detail, HandoffId id) ->
                     encodeLongs(BEGIN_HANDOFF, source, key, detail, id.publisher(), id.sequence());
+            case Prepare(CommitId id, int decider) ->
+                    encodeLongs(PREPARE, id.process(), id.number(), decider);
+            case Decide(CommitId id, List<Integer> prepared) ->
+                    encodeLongs(
+                            DECIDE,
+                            id.process(),
+                            LongStream.concat(
+                                            LongStream.of(id.number()),
+                                            prepared.stream().mapToLong(Integer::longValue))
+                                    .toArray());
+            case AbortIfUndecided(CommitId id) ->
+                    encodeLongs(ABORT_IF_UNDECIDED, id.process(), id.number());
+            case Resolve(CommitId id, boolean committed) ->
+                    encodeLongs(RESOLVE, id.process(), id.number(), committed ? 1 : 0);
+            case ForgetDecision(CommitId id) ->
+                    encodeLongs(FORGET_DECISION, id.process(), id.number());
             case Publish _, Chunk _, PublishChunked _, Once _, Handoff _ ->
                     throw new IllegalArgumentException(
                             "A publish command must be encoded together with its message");
@@ -141,19 +173,16 @@ public final class QueueCommandCodec {
 
     /// Returns the format version to write the command with.
     public static int version(QueueCommand command) {
-        if (command instanceof BeginHandoff || command instanceof Handoff) {
-            return HANDOFF_VERSION;
-        }
-        if (command instanceof Publish publish) {
-            return version(publish.targets());
-        }
-        if (command instanceof PublishChunked publish) {
-            return version(publish.targets());
-        }
-        if (command instanceof Guard) {
-            return FormatLevel.V0_3;
-        }
-        return command instanceof Numbered ? NUMBERED_VERSION : VERSION;
+        return switch (command) {
+            case BeginHandoff _, Handoff _ -> HANDOFF_VERSION;
+            case Prepare _, Decide _, AbortIfUndecided _, Resolve _, ForgetDecision _ ->
+                    CommitRole.LEVEL;
+            case Publish publish -> version(publish.targets());
+            case PublishChunked publish -> version(publish.targets());
+            case Guard _ -> FormatLevel.V0_3;
+            case Numbered _ -> NUMBERED_VERSION;
+            default -> VERSION;
+        };
     }
 
     /// Returns the format version of a publish command with these targets.
@@ -203,6 +232,8 @@ public final class QueueCommandCodec {
                     case Numbered numbered -> 1;
                     case Guard guard -> guard.space().length;
                     case BeginHandoff _ -> 4;
+                    case Prepare _, AbortIfUndecided _, Resolve _, ForgetDecision _ -> 2;
+                    case Decide decide -> 1 + decide.prepared().size();
                     case Held held ->
                             throw new IllegalArgumentException("Nested held command: " + held);
                     case Once _, Handoff _ ->
@@ -316,8 +347,22 @@ public final class QueueCommandCodec {
             case BEGIN_HANDOFF ->
                     new BeginHandoff(in.getLong(), in.getLong(), in.getLong(), readHandoffId(in));
             case HANDOFF -> new Handoff(readHandoffId(in), decode(in, addressOfBuffer));
+            case PREPARE -> new Prepare(readCommitId(in), (int) in.getLong());
+            case DECIDE ->
+                    new Decide(
+                            readCommitId(in),
+                            LongStream.of(readRemainingLongs(in))
+                                    .mapToObj(group -> (int) group)
+                                    .toList());
+            case ABORT_IF_UNDECIDED -> new AbortIfUndecided(readCommitId(in));
+            case RESOLVE -> new Resolve(readCommitId(in), in.getLong() != 0);
+            case FORGET_DECISION -> new ForgetDecision(readCommitId(in));
             default -> throw new IllegalArgumentException("Unknown queue command kind " + kind);
         };
+    }
+
+    private static CommitId readCommitId(ByteBuffer in) {
+        return new CommitId(in.getLong(), in.getLong());
     }
 
     private static HandoffId readHandoffId(ByteBuffer in) {

@@ -182,6 +182,22 @@ public final class QueueIngress {
         return bytes;
     }
 
+    /// Adds a command without a message to the open batch. Unlike [#proposeControl], this reaches
+    /// the leader on any node.
+    void submit(
+            QueueCommand command,
+            Durability durability,
+            PublishSink sink,
+            PublishListener listener) {
+        ByteBuffer encoded = QueueCommandCodec.encode(command);
+        int bytes = encoded.remaining();
+        synchronized (lock) {
+            PublishProposalBatch batch = batchWithSpace(bytes);
+            batch.begin(QueueCommandCodec.version(command), bytes).put(encoded);
+            batch.add(sink, listener, 0, bytes, durability);
+        }
+    }
+
     private static void updateNewestQueue(PublishProposalBatch batch, long[] targets) {
         for (int i = 0; i < targets.length; i += 2) {
             batch.newestQueue = Math.max(batch.newestQueue, targets[i]);

@@ -10,6 +10,7 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,24 @@ public interface DispatcherContext {
 
     /// Returns whether the cluster's format level allows [QueueCommand.BeginHandoff].
     boolean supportsHandoffs();
+
+    /// Returns whether the cluster's format level makes every transaction all or nothing.
+    default boolean supportsAtomicCommits() {
+        return true;
+    }
+
+    /// Returns the ingress that reaches a group's leader on any node.
+    QueueIngress forwardingIngress(int group);
+
+    /// Returns whether a group will never have a replica again.
+    default boolean isLost(int group) {
+        return false;
+    }
+
+    /// Returns how long a prepared transaction waits for its coordinator.
+    default long preparedTimeoutMs() {
+        return 30_000;
+    }
 
     /// Returns a number that no node has used before.
     long randomId();

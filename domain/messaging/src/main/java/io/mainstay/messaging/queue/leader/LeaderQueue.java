@@ -73,11 +73,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     LeaderQueue(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
         this.unacked = new UnackedMessages(dispatcher, this);
-        this.ownership =
-                new DeliveryOwnership(
-                        unacked,
-                        consumers,
-                        sequence -> ready != null && ready.takeDelivered(sequence));
+        this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
         this.gets = new PendingGets(dispatcher, this);
         this.subscriptions = new QueueSubscriptions(dispatcher, this, consumers, unacked);
         this.readAhead = new QueueReadAhead(dispatcher, this);
@@ -155,6 +151,11 @@ final class LeaderQueue extends AbstractLeaderQueue {
         } else {
             deadLetters.onQueueDeleted(state, deleteState);
         }
+    }
+
+    /// See [ReadyMessages#takeDelivered].
+    boolean takeDelivered(long sequence) {
+        return ready != null && ready.takeDelivered(sequence);
     }
 
     DeadLetterPublisher deadLetters() {

@@ -7,9 +7,11 @@ import io.mainstay.messaging.queue.state.QueueState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The queues and delayed exchanges of a raft group that this node leads. Opens, reconfigures and
@@ -66,16 +68,19 @@ public final class LeaderQueueRegistry {
         delayedExchanges.onLeadershipLost();
         known.forEach(this::add);
         delayedExchanges.deleteOrphans();
+        List<AbstractLeaderQueue> takenOver = new ArrayList<>();
         for (QueueState state : machine.queues()) {
             AbstractLeaderQueue queue = queues.get(state.id());
             if (queue != null) {
                 queue.onTakenOver(state);
-                queue.onApplied();
+                takenOver.add(queue);
             } else {
                 // The node stopped between the deletion from the topology and the deletion here.
                 housekeeper.delete(state.id());
             }
         }
+        dispatcher.preparedAcks().onTakenOver();
+        takenOver.forEach(AbstractLeaderQueue::onApplied);
     }
 
     /// Shuts down all queues and notifies their clients, when this node loses leadership.

@@ -12,7 +12,10 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -63,11 +66,13 @@ public interface LeaderSession {
     /// Commits a transaction's step in this raft group.
     ///
     /// @param settles settlements of this session's deliveries
+    /// @param role `null` outside a two-phase commit
     /// @param done runs on any thread
     void commit(
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             Consumer<CommitResult> done);
 
     /// Cancels the consumers and requeues the unacked messages.

@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
@@ -210,8 +211,9 @@ public final class LocalQueueSession implements LeaderSession {
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             Consumer<CommitResult> done) {
-        commit(messages, settles, durability, null, done);
+        commit(messages, settles, durability, role, null, done);
     }
 
     /// Commits a step of a transaction that is retried until it has a result.
@@ -219,6 +221,7 @@ public final class LocalQueueSession implements LeaderSession {
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             @Nullable Numbered numbered,
             Consumer<CommitResult> done) {
         new QueueCommitStep(
@@ -228,6 +231,7 @@ public final class LocalQueueSession implements LeaderSession {
                         messages,
                         settles,
                         durability,
+                        role,
                         numbered,
                         done)
                 .start();

@@ -5,11 +5,13 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.leader.PreparedAcks.AckedMessage;
 import io.mainstay.messaging.queue.state.PublishReply;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ final class QueueCommitStep {
     private final List<PendingSettlement> settles;
     private final Durability durability;
 
+    /// `null` outside a two-phase commit.
+    private final @Nullable CommitRole role;
+
     /// `null` if the step is never retried.
     private final @Nullable Numbered numbered;
 
@@ -44,9 +49,6 @@ final class QueueCommitStep {
     /// Settlements that run after the rest has been applied.
     private final List<PendingSettlement> deferred = new ArrayList<>();
 
-    /// An unacked message that this transaction acks.
-    private record AckedMessage(AbstractLeaderQueue queue, long sequence) {}
-
     QueueCommitStep(
             QueueDispatcher dispatcher,
             QueueIngress ingress,
@@ -54,6 +56,7 @@ final class QueueCommitStep {
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             @Nullable Numbered numbered,
             Consumer<CommitResult> done) {
         this.dispatcher = dispatcher;
@@ -62,6 +65,7 @@ final class QueueCommitStep {
         this.messages = messages;
         this.settles = settles;
         this.durability = durability;
+        this.role = role;
         this.numbered = numbered;
         this.done = done;
     }
@@ -101,8 +105,14 @@ final class QueueCommitStep {
             prefix.add(numbered);
         }
         long bytes = encodedBytes(messages, commands);
-        if (isAllOrNothing()) {
-            prefix.add(new QueueCommand.Guard(ownsAcked, neededSpace()));
+        boolean isStrict = isStrict();
+        long[] space = neededSpace();
+        if (isStrict || space.length > 0 && dispatcher.context().supportsAtomicCommits()) {
+            prefix.add(new QueueCommand.Guard(ownsAcked || !isStrict, space));
+            bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
+        }
+        if (role != null) {
+            prefix.add(role.toCommand());
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
         if (bytes <= Proposal.MAX_BYTES) {
@@ -129,8 +139,8 @@ final class QueueCommitStep {
         }
     }
 
-    /// Other transactions behave like RabbitMQ's, which apply what they can.
-    private boolean isAllOrNothing() {
+    /// Whether the ack of a message that the client has lost aborts the transaction, as in JMS.
+    private boolean isStrict() {
         for (TargetedMessage message : messages) {
             for (int i = 0; i < message.targets().length; i += 2) {
                 AbstractLeaderQueue queue = dispatcher.queue(message.targets()[i]);
@@ -195,16 +205,18 @@ final class QueueCommitStep {
 
     /// Apply thread only.
     private void onCommitted(CommitResult result) {
-        if (result != CommitResult.DONE && result != CommitResult.REJECTED) {
+        if (role != null && !role.isDecider()) {
+            dispatcher.preparedAcks().lock(role.id(), acked);
+        } else if (result != CommitResult.DONE && result != CommitResult.REJECTED) {
             for (AckedMessage item : acked) {
                 // A new leader does not know about this ack. It still has the message, unless the
                 // commit was applied after all.
-                item.queue.onTransactionFailed(item.sequence);
-                dispatcher.markDirty(item.queue);
+                item.queue().onTransactionFailed(item.sequence());
+                dispatcher.markDirty(item.queue());
             }
         } else {
             for (AckedMessage item : acked) {
-                item.queue.onTransactionCommitted(item.sequence);
+                item.queue().onTransactionCommitted(item.sequence());
             }
             for (PendingSettlement item : deferred) {
                 AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());

@@ -55,6 +55,8 @@ public final class QueueDispatcher {
     private final StreamReplicaManager streamReplicas;
     private final QueueHousekeeper housekeeper;
     private final HandoffPublisher handoffs;
+    private final PreparedAcks preparedAcks;
+    private final CommitRecovery commitRecovery;
     private final RepublishPause republishPause;
     private final DispatcherInbox inbox = new DispatcherInbox();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -84,6 +86,8 @@ public final class QueueDispatcher {
         this.context = context;
         this.messageLoader = new MessageLoader(group, machine, context::executeRead);
         this.handoffs = new HandoffPublisher(this, machine.handoffs());
+        this.preparedAcks = new PreparedAcks(this, machine.prepared());
+        this.commitRecovery = new CommitRecovery(this, group.id(), machine);
         this.delayedExchanges =
                 new DelayedExchangeManager(machine, new DelayedExchangeAdapter(this, context));
         this.republishPause = new RepublishPause(this, group, delayedExchanges);
@@ -136,6 +140,10 @@ public final class QueueDispatcher {
 
     HandoffPublisher handoffs() {
         return handoffs;
+    }
+
+    PreparedAcks preparedAcks() {
+        return preparedAcks;
     }
 
     /// Waits for earlier publishes that are not in the log yet.
@@ -426,6 +434,8 @@ public final class QueueDispatcher {
         queues.shutDownAll();
         republishPause.end();
         handoffs.onLeadershipLost();
+        preparedAcks.onLeadershipLost();
+        commitRecovery.onLeadershipLost();
         dirty.clear();
         logWriter.onLeadershipLost();
         timers.cancelLeaderTimers();
@@ -454,6 +464,7 @@ public final class QueueDispatcher {
         iterating = true;
         try {
             iterationMs = nowMs();
+            preparedAcks.releaseResolved();
             inbox.run(recovering);
             iterationMs = nowMs();
             if (timers.hasSteppedBack(iterationMs)) {
@@ -478,6 +489,7 @@ public final class QueueDispatcher {
             if (isLeader()) {
                 runSafely(handoffs::flush);
                 housekeeper.scheduleExpiry();
+                commitRecovery.scheduleCheck();
                 logWriter.proposeIfDue();
             }
             republishPause.onIteration();

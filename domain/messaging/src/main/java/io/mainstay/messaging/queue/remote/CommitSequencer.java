@@ -2,9 +2,12 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -25,7 +28,10 @@ final class CommitSequencer {
 
     /// A transaction's step in this group.
     record Step(
-            List<TargetedMessage> messages, List<PendingSettlement> settles, Durability level) {}
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability level,
+            @Nullable CommitRole role) {}
 
     private record PendingCommit(Step step, Consumer<CommitResult> done) {}
 

@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
@@ -313,13 +314,14 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             Consumer<CommitResult> done) {
         if (remote == null && isSingleNode.getAsBoolean()) {
             List<PendingSettlement> unwrapped = unwrapConsumers(settles);
             settles.forEach(this::onCommitted);
-            local.commit(messages, unwrapped, durability, done);
+            local.commit(messages, unwrapped, durability, role, done);
         } else {
-            commits.add(new CommitSequencer.Step(messages, settles, durability), done);
+            commits.add(new CommitSequencer.Step(messages, settles, durability, role), done);
         }
     }
 
@@ -339,6 +341,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                 step.messages(),
                 unwrapConsumers(step.settles()),
                 step.level(),
+                step.role(),
                 numbered,
                 result ->
                         execute(

@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.leader.CommitResult;
 
@@ -20,20 +21,7 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
     public void send(
             CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
         channel.call(
-                call ->
-                        new SessionRequest.Commit(
-                                call,
-                                numbered.sender(),
-                                numbered.number(),
-                                step.level(),
-                                step.messages().stream()
-                                        .map(
-                                                item ->
-                                                        new SessionRequest.Published(
-                                                                item.message(), item.targets()))
-                                        .toList(),
-                                step.settles().stream().map(RemoteCommitSender::toRequest).toList(),
-                                revision.getAsLong()),
+                call -> toRequest(call, step, numbered),
                 response -> {
                     CommitResult result = ((SessionResponse.Committed) response).result();
                     if (result == CommitResult.NOT_LEADER) {
@@ -44,6 +32,26 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
                     onResult.accept(result);
                 },
                 () -> onResult.accept(CommitResult.FAILED));
+    }
+
+    private SessionRequest toRequest(long call, CommitSequencer.Step step, Numbered numbered) {
+        var commit =
+                new SessionRequest.Commit(
+                        call,
+                        numbered.sender(),
+                        numbered.number(),
+                        step.level(),
+                        step.messages().stream()
+                                .map(
+                                        item ->
+                                                new SessionRequest.Published(
+                                                        item.message(), item.targets()))
+                                .toList(),
+                        step.settles().stream().map(RemoteCommitSender::toRequest).toList(),
+                        revision.getAsLong());
+        return step.role() instanceof CommitRole role
+                ? new SessionRequest.CommitPhase(role, commit)
+                : commit;
     }
 
     private static SessionRequest.Settled toRequest(PendingSettlement item) {

@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
@@ -283,8 +284,9 @@ final class RemoteQueueSession
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
+            @Nullable CommitRole role,
             Consumer<CommitResult> done) {
-        commits.add(new CommitSequencer.Step(messages, settles, durability), done);
+        commits.add(new CommitSequencer.Step(messages, settles, durability, role), done);
     }
 
     /// Returns the transport, for a caller that numbers its transactions itself.

@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
@@ -231,7 +232,8 @@ final class ServedSession {
                                                     ifUnused,
                                                     ifEmpty,
                                                     countResponder(call)));
-            case SessionRequest.Commit commit -> commitWhenKnown(commit);
+            case SessionRequest.Commit commit -> commitWhenKnown(commit, null);
+            case SessionRequest.CommitPhase phase -> commitWhenKnown(phase.commit(), phase.role());
             case SessionRequest.Close(long call) -> {
                 ended = true;
                 pause();
@@ -376,13 +378,13 @@ final class ServedSession {
 
     /// Waits until the state machine knows the target queues; otherwise the messages would be
     /// dropped.
-    private void commitWhenKnown(SessionRequest.Commit request) {
+    private void commitWhenKnown(SessionRequest.Commit request, @Nullable CommitRole role) {
         deferredTasks.runOrDefer(
                 () -> {
                     boolean known =
                             backend.knowsQueues(group, request.newestQueue(), request.revision());
                     if (known && !ended) {
-                        commit(request);
+                        commit(request, role);
                     }
                     return known || ended;
                 },
@@ -394,7 +396,7 @@ final class ServedSession {
                                                         request.call(), CommitResult.FAILED))));
     }
 
-    private void commit(SessionRequest.Commit request) {
+    private void commit(SessionRequest.Commit request, @Nullable CommitRole role) {
         List<Transaction.PendingSettlement> settles = new ArrayList<>();
         for (SessionRequest.Settled item : request.settles()) {
             QueueView queue = backend.queue(item.queue());
@@ -415,6 +417,7 @@ final class ServedSession {
                                 .toList(),
                         settles,
                         request.level(),
+                        role,
                         new Numbered(request.sender(), request.number()),
                         result ->
                                 executeAndFlush(

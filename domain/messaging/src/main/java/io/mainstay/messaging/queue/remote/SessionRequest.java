@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.queue.command.CommitRole;
 
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,10 @@ sealed interface SessionRequest {
             return newest;
         }
     }
+
+    /// A step of a two-phase commit. Since format level 6.
+    @Tag(23)
+    record CommitPhase(CommitRole role, Commit commit) implements SessionRequest {}
 
     /// @param targets pairs of queue id and priority
     record Published(@CodedBy(RemoteMessage.class) OutgoingMessage message, long[] targets) {}

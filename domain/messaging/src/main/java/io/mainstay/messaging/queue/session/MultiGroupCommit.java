@@ -2,10 +2,14 @@ package io.mainstay.messaging.queue.session;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.queue.command.CommitRole;
+import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +23,9 @@ import java.util.function.LongSupplier;
 
 /// Commits a transaction with one step per raft group that it touches.
 ///
-/// If a node fails in between, only some steps are applied. Settlements therefore wait until the
-/// messages of all other groups are stored. After a failure the consumed messages are redelivered,
-/// so messages derived from them may be duplicated but are never lost.
+/// Several steps use a [TwoPhaseCommit]. Below its format level, a node that fails leaves only some
+/// steps applied. Settlements then wait until the messages of all other groups are stored, so
+/// messages may be duplicated but are never lost.
 final class MultiGroupCommit {
 
     /// Larger steps run one after another, because each is encoded for its leader.
@@ -39,12 +43,15 @@ final class MultiGroupCommit {
 
     private final boolean isAllOrNothing;
 
-    private static final class Step {
+    static final class Step {
         final List<TargetedMessage> messages;
         final List<Transaction.PendingSettlement> settles;
 
         /// The highest durability that any part of the step needs.
         Durability durability;
+
+        /// `null` outside a two-phase commit.
+        @Nullable CommitRole role;
 
         Step() {
             this(new ArrayList<>(), new ArrayList<>(), Durability.LEADER_MEMORY);
@@ -104,13 +111,18 @@ final class MultiGroupCommit {
         return steps.computeIfAbsent(group, id -> new Step());
     }
 
-    void start() {
+    /// @param twoPhase `null` below [CommitRole#LEVEL]
+    void start(@Nullable CommitCommandSender twoPhase) {
         if (steps.isEmpty()) {
             eventLoop.accept(() -> done.accept(true));
             return;
         }
         if (steps.size() == 1) {
             run(steps, applied -> done.accept(applied && !failed.get()));
+            return;
+        }
+        if (twoPhase != null) {
+            new TwoPhaseCommit(steps, twoPhase, this::run, done).start();
             return;
         }
         Map<Integer, Step> settling = new TreeMap<>();
@@ -166,6 +178,7 @@ final class MultiGroupCommit {
                                         step.messages,
                                         step.settles,
                                         step.durability,
+                                        step.role,
                                         result -> {
                                             if (result != CommitResult.DONE) {
                                                 failed.set(true);

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.session;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.delay.DelayClock;
@@ -28,6 +29,11 @@ public interface QueueGroupAccess {
     ThrottledQueues throttledQueues();
 
     long monotonicMs();
+
+    /// Returns the cluster's [FormatLevel].
+    default int formatLevel() {
+        return FormatLevel.NEWEST;
+    }
 
     DelayClock delayClock();
 

@@ -12,7 +12,9 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
+import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.PublishSink;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -282,7 +284,10 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                         delayStartMs,
                         this::execute,
                         done)
-                .start();
+                .start(
+                        groups.formatLevel() >= CommitRole.LEVEL
+                                ? new CommitCommandSender(group -> route(group).ingress, executor)
+                                : null);
     }
 
     /// Sends the request once all earlier publishes, from any connection, are in their queues.

@@ -58,6 +58,12 @@ final class ChunkedBodyIndex {
         earliestMs = Math.min(earliestMs, timeMs);
     }
 
+    /// Keeps an upload until it is [completed][#complete].
+    void pin(long process, long upload) {
+        uploads.computeIfPresent(
+                new Key(process, upload), (_, found) -> new Upload(NEVER, found.chunks));
+    }
+
     /// Drops the chunks of abandoned uploads. Cheap while there are none.
     void expire(long timeMs) {
         if (earliestMs < timeMs - UPLOAD_TIMEOUT_MS) {
@@ -76,7 +82,9 @@ final class ChunkedBodyIndex {
     /// Returns a time no later than the next upload's expiry; [Long#MAX_VALUE] if there are no
     /// uploads.
     long expiresMs() {
-        return uploads.isEmpty() ? NEVER : earliestMs + UPLOAD_TIMEOUT_MS + 1;
+        return uploads.isEmpty() || earliestMs == NEVER
+                ? NEVER
+                : earliestMs + UPLOAD_TIMEOUT_MS + 1;
     }
 
     /// Returns whether all chunks of a message have arrived.

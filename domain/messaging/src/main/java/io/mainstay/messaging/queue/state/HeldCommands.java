@@ -2,7 +2,6 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
-import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
@@ -77,25 +76,23 @@ final class HeldCommands {
         return earliest;
     }
 
-    long lowestAddress() {
-        long[] lowest = {Long.MAX_VALUE};
-        forEachPayload(
-                0, Long.MAX_VALUE, (address, bytes) -> lowest[0] = Math.min(lowest[0], address));
-        return lowest[0];
-    }
-
     /// Reports the payloads of held messages whose address is at least `from` and below `to`.
     /// [ChunkedBodyIndex] reports the chunks.
     void forEachPayload(long from, long to, PayloadSink sink) {
         for (Transaction transaction : transactions.values()) {
-            for (QueueCommand command : transaction.commands) {
-                switch (command instanceof Once once ? once.publish() : command) {
-                    case Publish publish ->
-                            reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
-                    case PublishChunked publish ->
-                            reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
-                    default -> {}
-                }
+            forEachPayloadOf(transaction.commands, from, to, sink);
+        }
+    }
+
+    static void forEachPayloadOf(
+            List<QueueCommand> commands, long from, long to, PayloadSink sink) {
+        for (QueueCommand command : commands) {
+            switch (command instanceof Once once ? once.publish() : command) {
+                case Publish publish ->
+                        reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
+                case PublishChunked publish ->
+                        reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
+                default -> {}
             }
         }
     }
@@ -105,16 +102,6 @@ final class HeldCommands {
         if (address >= from && address < to) {
             sink.accept(address, bytes);
         }
-    }
-
-    /// See [StateMachine#livePayloadBytes()].
-    long bytes() {
-        long[] sum = new long[1];
-        forEachPayload(
-                0,
-                Long.MAX_VALUE,
-                (address, bytes) -> sum[0] += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES);
-        return sum[0];
     }
 
     void clear() {
@@ -137,7 +124,7 @@ final class HeldCommands {
                 });
     }
 
-    private static void write(QueueCommand command, QueueSnapshot.Writer out) {
+    static void write(QueueCommand command, QueueSnapshot.Writer out) {
         switch (command) {
             case Publish publish -> {
                 out.put(PUBLISH);
@@ -206,7 +193,7 @@ final class HeldCommands {
         }
     }
 
-    private static QueueCommand readCommand(StoredInput in) {
+    static QueueCommand readCommand(StoredInput in) {
         long kind = in.getLong();
         if (kind == PUBLISH) {
             return readPublish(in);

@@ -24,7 +24,9 @@ final class PublishApplier {
     private final ChunkedBodyIndex chunkedBodies;
     private final PublishDeduplicator publishDeduplicator;
     private final HandoffState handoffs;
+    private final PreparedTransactions prepared;
     private final QueueChangeTracker changes;
+    private boolean isDecided;
 
     /// The id of an idempotent publish, and the windows that deduplicate it.
     record MessageId(PublishDeduplicator windows, String publisher, long sequence) {}
@@ -35,13 +37,21 @@ final class PublishApplier {
             ChunkedBodyIndex chunkedBodies,
             PublishDeduplicator publishDeduplicator,
             HandoffState handoffs,
+            PreparedTransactions prepared,
             QueueChangeTracker changes) {
+        this.prepared = prepared;
         this.handoffs = handoffs;
         this.queues = queues;
         this.delayedExchanges = delayedExchanges;
         this.chunkedBodies = chunkedBodies;
         this.publishDeduplicator = publishDeduplicator;
         this.changes = changes;
+    }
+
+    /// Sets whether the next publishes belong to a two-phase commit that is decided. No queue may
+    /// reject those, even if its limits were lowered meanwhile.
+    void setDecided(boolean decided) {
+        isDecided = decided;
     }
 
     Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable MessageId once) {
@@ -123,7 +133,7 @@ final class PublishApplier {
                 stored += addDelayed(targets[i], publish, once, timeMs);
                 continue;
             }
-            if (queue.wouldReject(publish.bodyBytes())) {
+            if (!isDecided && !prepared.leavesSpace(queue, 1, publish.bodyBytes())) {
                 allStored = false;
                 changes.onRejected(queue.id, entry, chunks);
             } else {
@@ -140,7 +150,7 @@ final class PublishApplier {
     boolean hasSpace(long[] space) {
         for (int i = 0; i + 2 < space.length; i += 3) {
             QueueState queue = queues.get(space[i]);
-            if (queue != null && queue.wouldReject(space[i + 1], space[i + 2])) {
+            if (queue != null && !prepared.leavesSpace(queue, space[i + 1], space[i + 2])) {
                 return false;
             }
         }

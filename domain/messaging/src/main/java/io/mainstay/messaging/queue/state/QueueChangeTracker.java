@@ -18,6 +18,7 @@ final class QueueChangeTracker {
     private final Map<Long, DelayedExchangeState> changedExchanges = new LinkedHashMap<>();
     private final List<RejectedMessage> rejected = new ArrayList<>();
     private boolean restored;
+    private boolean transactionsChanged;
     private @Nullable QueueStateListener listener;
 
     void setListener(@Nullable QueueStateListener target) {
@@ -39,6 +40,10 @@ final class QueueChangeTracker {
 
     void onExchangeDeleted(long id) {
         changedExchanges.remove(id);
+    }
+
+    void onTransactionsChanged() {
+        transactionsChanged = true;
     }
 
     /// Records a message that a full queue rejected.
@@ -63,6 +68,7 @@ final class QueueChangeTracker {
                 && (!changed.isEmpty()
                         || !changedExchanges.isEmpty()
                         || !deleted.isEmpty()
+                        || transactionsChanged
                         || !rejected.isEmpty())) {
             target.onDelayedExchangesChanged(changedExchanges.values());
             target.onPublishesRejected(rejected);
@@ -73,6 +79,7 @@ final class QueueChangeTracker {
     }
 
     private void clear() {
+        transactionsChanged = false;
         rejected.clear();
         changed.clear();
         changedExchanges.clear();

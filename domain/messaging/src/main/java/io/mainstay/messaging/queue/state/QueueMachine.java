@@ -10,19 +10,25 @@ import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
+import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.Delete;
+import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
+import io.mainstay.messaging.queue.command.QueueCommand.Guard;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Open;
 import io.mainstay.messaging.queue.command.QueueCommand.OpenDelayed;
+import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
 import io.mainstay.messaging.queue.command.QueueCommand.Reserve;
+import io.mainstay.messaging.queue.command.QueueCommand.Resolve;
 import io.mainstay.messaging.queue.command.QueueCommand.Return;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommand.SettleDelayed;
@@ -52,7 +58,6 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     static final Applied<PublishReply> STORED = Applied.of(PublishReply.STORED);
     static final Applied<PublishReply> REJECTED = Applied.of(PublishReply.REJECTED);
-    private static final Applied<PublishReply> INCOMPLETE = Applied.of(PublishReply.INCOMPLETE);
 
     private final TreeMap<Long, QueueState> queues = new TreeMap<>();
     private final TreeMap<Long, DelayedExchangeState> delayedExchanges = new TreeMap<>();
@@ -64,11 +69,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     private long currentOffset = -1;
 
-    /// Whether a guard of the entry at `currentOffset` has failed.
-    private boolean aborted;
-
     private final ChunkedBodyIndex chunkedBodies = new ChunkedBodyIndex();
-    private final HeldCommands held = new HeldCommands();
+    private final QueueTransactionState transactions = new QueueTransactionState();
     private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
     private final ProposalDeduplicator proposalDeduplicator = new ProposalDeduplicator();
     private final HandoffState handoffs = new HandoffState();
@@ -79,7 +81,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                     chunkedBodies,
                     publishDeduplicator,
                     handoffs,
+                    transactions.prepared,
                     changes);
+    private final TransactionApplier transactionApplier =
+            new TransactionApplier(
+                    transactions, chunkedBodies, publishes, changes, this::applyToQueues);
     private final BlockStore store;
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
@@ -154,11 +160,21 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return handoffs;
     }
 
+    /// Apply thread only.
+    public PreparedTransactions prepared() {
+        return transactions.prepared;
+    }
+
+    /// Apply thread only.
+    public CommitDecisions decisions() {
+        return transactions.decisions;
+    }
+
     /// Returns the time from which any command expires an abandoned upload or transaction;
     /// [Long#MAX_VALUE] if there is none. The state machine's time advances only with commands.
     /// Apply thread only.
     public long expiresMs() {
-        return Math.min(held.expiresMs(), chunkedBodies.expiresMs());
+        return Math.min(transactions.held.expiresMs(), chunkedBodies.expiresMs());
     }
 
     @Override
@@ -189,7 +205,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long payloadsNeededFrom() {
-        long lowest = Math.min(chunkedBodies.lowestAddress(), held.lowestAddress());
+        long lowest = Math.min(chunkedBodies.lowestAddress(), transactions.lowestAddress());
         for (QueueState queue : queues.values()) {
             for (PriorityLevel level : queue.levels.values()) {
                 lowest =
@@ -205,7 +221,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
         chunkedBodies.forEachLocalChunk(from, to, this::countEvicting, sink);
-        held.forEachPayload(from, to, sink);
+        transactions.forEachPayload(from, to, sink);
         for (QueueState queue : queues.values()) {
             sink.setStorageClass(tier.storageClass(queue.id, queue.storageClass()));
             long localFrom = Math.max(from, tier.localFrom(queue.id));
@@ -219,7 +235,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long livePayloadBytes() {
-        long bytes = chunkedBodies.bytes() + held.bytes();
+        long bytes = chunkedBodies.bytes() + transactions.bytes();
         for (QueueState queue : queues.values()) {
             for (PriorityLevel level : queue.levels.values()) {
                 bytes += level.storedBytes + level.live * PAYLOAD_OVERHEAD_BYTES;
@@ -234,39 +250,33 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public Applied<PublishReply> apply(long offset, long timeMs, QueueCommand command) {
-        aborted &= offset == currentOffset;
+        if (offset != currentOffset) {
+            transactionApplier.beginEntry();
+        }
         currentOffset = offset;
-        held.expire(timeMs);
+        transactions.held.expire(timeMs);
         chunkedBodies.expire(timeMs);
         if (command instanceof Numbered numbered) {
             return Applied.of(proposalDeduplicator.beginEntry(offset, timeMs, numbered));
         }
         return proposalDeduplicator.isNumbered(offset)
                 ? applyDeduplicated(timeMs, command)
-                : apply(timeMs, command);
+                : transactionApplier.apply(timeMs, command);
     }
 
     /// Applies a command of a numbered entry, which may be a duplicate.
     private Applied<PublishReply> applyDeduplicated(long timeMs, QueueCommand command) {
         PublishReply originalReply = proposalDeduplicator.replyIfSkipped();
         if (originalReply != null) {
-            if (command instanceof CommitHeld repeated) {
-                held.take(repeated);
-            }
+            transactionApplier.skip(command);
             return Applied.of(originalReply);
         }
-        Applied<PublishReply> applied = apply(timeMs, command);
+        Applied<PublishReply> applied = transactionApplier.apply(timeMs, command);
         proposalDeduplicator.recordReply(applied.reply());
         return applied;
     }
 
-    private Applied<PublishReply> apply(long timeMs, QueueCommand command) {
-        if (aborted) {
-            if (command instanceof CommitHeld commit) {
-                held.take(commit);
-            }
-            return STORED;
-        }
+    private Applied<PublishReply> applyToQueues(long timeMs, QueueCommand command) {
         return switch (command) {
             case Publish publish -> publishes.publish(timeMs, publish, null);
             case Chunk(long process, long upload, long address, int bytes) -> {
@@ -286,15 +296,16 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             case Delete(long queue) -> delete(queue);
             case OpenDelayed(long queue) -> openDelayed(queue);
             case SettleDelayed(long queue, long[] keys) -> settleDelayed(queue, keys);
-            case Held heldCommand -> {
-                held.add(timeMs, heldCommand);
-                yield STORED;
-            }
-            case CommitHeld commit -> commit(timeMs, commit);
-            case QueueCommand.Guard guard -> {
-                aborted = !guard.ownsAcked() || !publishes.hasSpace(guard.space());
-                yield aborted ? INCOMPLETE : STORED;
-            }
+            case Held _,
+                    CommitHeld _,
+                    Guard _,
+                    Prepare _,
+                    Decide _,
+                    AbortIfUndecided _,
+                    Resolve _,
+                    ForgetDecision _ ->
+                    throw new IllegalArgumentException(
+                            "Unexpected transaction command: " + command);
             case Numbered numbered ->
                     throw new IllegalArgumentException(
                             "A Numbered command must be the first of its entry: " + numbered);
@@ -332,24 +343,6 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             changes.onExchangeChanged(id, delayed);
         }
         return STORED;
-    }
-
-    private Applied<PublishReply> commit(long timeMs, CommitHeld commit) {
-        List<QueueCommand> commands = held.take(commit);
-        if (commands == null || !commands.stream().allMatch(this::isComplete)) {
-            return INCOMPLETE;
-        }
-        boolean allStored = true;
-        for (QueueCommand command : commands) {
-            allStored &= apply(timeMs, command).reply() == PublishReply.STORED;
-        }
-        return allStored ? STORED : REJECTED;
-    }
-
-    private boolean isComplete(QueueCommand command) {
-        QueueCommand published = command instanceof Once once ? once.publish() : command;
-        return !(published instanceof PublishChunked publish)
-                || chunkedBodies.isComplete(publish.part(), publish.upload(), publish.chunks());
     }
 
     /// Returns the chunks of a large message's body, as pairs of address and size.
@@ -465,7 +458,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 chunkedBodies,
                 delayedExchanges,
                 publishDeduplicator,
-                held,
+                transactions,
                 proposalDeduplicator,
                 handoffs,
                 sink,
@@ -484,13 +477,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public void restore(int version, StoredInput section) {
-        aborted = false;
+        transactionApplier.beginEntry();
         queues.values().forEach(queue -> queue.levels.values().forEach(PriorityLevel::releaseHeap));
         queues.clear();
         chunkedBodies.clear();
         delayedExchanges.clear();
         publishDeduplicator.clear();
-        held.clear();
+        transactions.clear();
         proposalDeduplicator.clear();
         handoffs.clear();
         QueueSnapshot.read(
@@ -500,7 +493,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 chunkedBodies,
                 delayedExchanges,
                 publishDeduplicator,
-                held,
+                transactions,
                 proposalDeduplicator,
                 handoffs,
                 delayedShape,
@@ -522,7 +515,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public int writtenVersion() {
-        return QueueSnapshot.writtenVersion(handoffs);
+        return QueueSnapshot.writtenVersion(handoffs, transactions);
     }
 
     @Override
@@ -532,7 +525,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 chunkedBodies,
                 delayedExchanges,
                 publishDeduplicator,
-                held,
+                transactions,
                 proposalDeduplicator,
                 handoffs);
     }
@@ -575,7 +568,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long lowestUnassignedAddress() {
-        return Math.min(held.lowestAddress(), chunkedBodies.lowestUploadAddress());
+        return Math.min(transactions.lowestAddress(), chunkedBodies.lowestUploadAddress());
     }
 
     /// Counts the queues that have the message, and this chunk of it only in the object store.

@@ -24,16 +24,20 @@ import java.util.zip.CRC32C;
 ///                           (address, bytes and bodyBytes, timeMs, expiresMs)
 /// ```
 /// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
-/// [HeldCommands], [ProposalDeduplicator] (since version 5) and [HandoffState] (version 6, which is
-/// written only if that section is not empty). In version 3, all
-/// blocks but the last have 1,024 entries, and their numbers are not written.
+/// [HeldCommands], [ProposalDeduplicator] (since version 5), [HandoffState] (6),
+/// [PreparedTransactions] and [CommitDecisions] (7). Versions 6 and 7 are written only if their
+/// sections are not empty. In version 3, all blocks but the last have 1,024 entries, and their
+/// numbers are not written.
 ///
 /// All numbers are longs, and a list is prefixed with its length. Entries of settled messages above
 /// the floor are written too, because an index has no holes. A block in the [BlockStore] is only
 /// referenced by its handle.
 final class QueueSnapshot {
 
-    static final int VERSION = 6;
+    static final int VERSION = 7;
+
+    /// The version that ends with [HandoffState].
+    private static final int HANDOFFS_VERSION = 6;
 
     /// The version without [HandoffState].
     private static final int NO_HANDOFFS_VERSION = 5;
@@ -48,8 +52,11 @@ final class QueueSnapshot {
 
     private QueueSnapshot() {}
 
-    static int writtenVersion(HandoffState handoffs) {
-        return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : VERSION;
+    static int writtenVersion(HandoffState handoffs, QueueTransactionState transactions) {
+        if (transactions.hasTwoPhaseState()) {
+            return VERSION;
+        }
+        return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : HANDOFFS_VERSION;
     }
 
     /// @param byHandle whether stored blocks are referenced by handle instead of written in full
@@ -58,7 +65,7 @@ final class QueueSnapshot {
             ChunkedBodyIndex chunkedBodies,
             TreeMap<Long, DelayedExchangeState> delayedExchanges,
             PublishDeduplicator publishDeduplicator,
-            HeldCommands held,
+            QueueTransactionState transactions,
             ProposalDeduplicator proposalDeduplicator,
             HandoffState handoffs,
             SnapshotSink sink,
@@ -76,10 +83,15 @@ final class QueueSnapshot {
         chunkedBodies.write(sink);
         DelayedExchangeSnapshot.write(delayedExchanges, out, byHandle);
         publishDeduplicator.write(out);
-        held.write(out);
+        transactions.held.write(out);
         proposalDeduplicator.write(out);
-        if (!handoffs.isEmpty()) {
+        int version = writtenVersion(handoffs, transactions);
+        if (version >= HANDOFFS_VERSION) {
             handoffs.write(out);
+        }
+        if (version == VERSION) {
+            transactions.prepared.write(out);
+            transactions.decisions.write(out);
         }
         out.flush();
     }
@@ -153,7 +165,7 @@ final class QueueSnapshot {
             ChunkedBodyIndex chunkedBodies,
             TreeMap<Long, DelayedExchangeState> delayedExchanges,
             PublishDeduplicator publishDeduplicator,
-            HeldCommands held,
+            QueueTransactionState transactions,
             ProposalDeduplicator proposalDeduplicator,
             HandoffState handoffs,
             Timers.Sizing delayedShape,
@@ -185,12 +197,16 @@ final class QueueSnapshot {
         chunkedBodies.read(in);
         DelayedExchangeSnapshot.read(in, delayedExchanges, delayedShape, stores, chunkedBodies);
         publishDeduplicator.read(in);
-        held.read(in);
+        transactions.held.read(in);
         if (version >= NO_HANDOFFS_VERSION) {
             proposalDeduplicator.read(in);
         }
-        if (version == VERSION) {
+        if (version >= HANDOFFS_VERSION) {
             handoffs.read(in);
+        }
+        if (version == VERSION) {
+            transactions.prepared.read(in);
+            transactions.decisions.read(in);
         }
     }
 
@@ -247,7 +263,7 @@ final class QueueSnapshot {
             ChunkedBodyIndex chunkedBodies,
             TreeMap<Long, DelayedExchangeState> delayedExchanges,
             PublishDeduplicator publishDeduplicator,
-            HeldCommands held,
+            QueueTransactionState transactions,
             ProposalDeduplicator proposalDeduplicator,
             HandoffState handoffs) {
         CRC32C crc = new CRC32C();
@@ -256,7 +272,7 @@ final class QueueSnapshot {
                 chunkedBodies,
                 delayedExchanges,
                 publishDeduplicator,
-                held,
+                transactions,
                 proposalDeduplicator,
                 handoffs,
                 bytes -> crc.update(bytes.duplicate()),

@@ -113,10 +113,6 @@ public final class QueueState {
         return level != null && number < level.tail && level.nextLive(number) == number;
     }
 
-    boolean wouldReject(int bodyBytes) {
-        return wouldReject(1, bodyBytes);
-    }
-
     boolean wouldReject(long count, long bodyBytes) {
         return rejectLength >= 0 && messages + count > rejectLength
                 || rejectBytes >= 0 && bytes + bodyBytes > rejectBytes;

@@ -227,6 +227,11 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     @Override
+    public QueueIngress forwardingIngress(int group) {
+        return ingress;
+    }
+
+    @Override
     public long randomId() {
         throw new UnsupportedOperationException();
     }

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Tests a transaction across several raft groups, whose node may fail between any two steps.
+/// Tests a transaction across several raft groups below the format level of two-phase commits.
 class MultiGroupCommitTest {
 
     private final List<String> requests = new ArrayList<>();
@@ -44,7 +44,7 @@ class MultiGroupCommitTest {
                                                     ((List<?>) arguments[0]).size(),
                                                     ((List<?>) arguments[1]).size()));
                             @SuppressWarnings("unchecked")
-                            Consumer<CommitResult> done = (Consumer<CommitResult>) arguments[3];
+                            Consumer<CommitResult> done = (Consumer<CommitResult>) arguments[4];
                             pendingCallbacks.add(done);
                             return null;
                         });
@@ -89,7 +89,7 @@ class MultiGroupCommitTest {
                         () -> DelayStart.NONE,
                         Runnable::run,
                         results::add)
-                .start();
+                .start(null);
     }
 
     private void complete(CommitResult result) {

@@ -83,6 +83,7 @@ final class QueueWorkload implements SimWorkload {
 
     private boolean quiet;
     private @Nullable SimJmsClients jmsClients;
+    private @Nullable SimTransactionClients transactionClients;
 
     /// @param singleVoter whether groups have only one voter
     QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
@@ -93,6 +94,13 @@ final class QueueWorkload implements SimWorkload {
     /// transactions cross raft groups.
     static QueueWorkload withMoves(int nodes) {
         return new QueueWorkload(nodes, true, QueueBugInjector.NONE);
+    }
+
+    /// Returns a workload whose only clients commit across raft groups.
+    static QueueWorkload withTwoPhaseCommits(int nodes, QueueBugInjector injector) {
+        QueueWorkload workload = new QueueWorkload(nodes, true, injector);
+        workload.transactionClients = new SimTransactionClients(workload);
+        return workload;
     }
 
     private QueueWorkload(int nodes, boolean spansGroups, QueueBugInjector injector) {
@@ -115,6 +123,15 @@ final class QueueWorkload implements SimWorkload {
     SimJmsClients useJmsClients() {
         jmsClients = new SimJmsClients(this);
         return jmsClients;
+    }
+
+    SimTransactionClients transactionClients() {
+        return Objects.requireNonNull(transactionClients);
+    }
+
+    /// Without a timeout, recovery races every slow coordinator. Only some clients expect aborts.
+    long preparedTimeoutMs() {
+        return transactionClients == null ? 30_000 : 0;
     }
 
     boolean isQuiet() {
@@ -398,13 +415,17 @@ final class QueueWorkload implements SimWorkload {
     }
 
     private void startClients(RandomGenerator random) {
-        if (jmsClients != null) {
+        if (jmsClients != null || transactionClients != null) {
             RandomGenerator its = new SplittableRandom(random.nextLong());
-            jmsClients.start(
+            List<SimRemoteNode> remoteNodes =
                     IntStream.range(FIRST_REMOTE_NODE, FIRST_REMOTE_NODE + REMOTE_NODES)
                             .mapToObj(id -> new SimRemoteNode(id, this, links(), nodes, its, null))
-                            .toList(),
-                    its);
+                            .toList();
+            if (jmsClients != null) {
+                jmsClients.start(remoteNodes, its);
+            } else {
+                transactionClients.start(remoteNodes, its);
+            }
             return;
         }
         for (int group = 1; group <= DATA_GROUPS; group++) {
@@ -465,6 +486,10 @@ final class QueueWorkload implements SimWorkload {
             requireBeforeDeadline("a commit or drain is pending", jmsClients::toString);
             return false;
         }
+        if (transactionClients != null && !transactionClients.isFinished()) {
+            requireBeforeDeadline("not every request has a response", this::describePendingWork);
+            return false;
+        }
         Collection<SentMessage> missing = messageChecker.missing();
         require(missing.isEmpty(), "confirmed and in no queue any more: %s", missing);
         return true;
@@ -503,7 +528,7 @@ final class QueueWorkload implements SimWorkload {
                 return false;
             }
         }
-        return true;
+        return machine.prepared().isEmpty();
     }
 
     @Override

@@ -496,6 +496,16 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     @Override
+    public QueueIngress forwardingIngress(int group) {
+        return router == null ? ingress(group) : router.ingress(group);
+    }
+
+    @Override
+    public long preparedTimeoutMs() {
+        return workload.preparedTimeoutMs();
+    }
+
+    @Override
     public long randomId() {
         return injector.randomId(host.random().nextLong());
     }

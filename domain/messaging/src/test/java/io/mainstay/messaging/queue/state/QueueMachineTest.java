@@ -6,7 +6,12 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.Decide;
+import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
+import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
+import io.mainstay.messaging.queue.command.QueueCommand.Resolve;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
 import org.junit.jupiter.api.Test;
@@ -202,7 +207,14 @@ class QueueMachineTest {
 
     private static void apply(Model model, QueueCommand command) {
         switch (command) {
-            case QueueCommand.Guard _, QueueCommand.BeginHandoff _, QueueCommand.Handoff _ ->
+            case Prepare _,
+                    Decide _,
+                    AbortIfUndecided _,
+                    Resolve _,
+                    ForgetDecision _,
+                    QueueCommand.Guard _,
+                    QueueCommand.BeginHandoff _,
+                    QueueCommand.Handoff _ ->
                     throw new IllegalArgumentException("Not generated");
             case QueueCommand.Open open -> {
                 model.queues.putIfAbsent(open.queue(), new TreeMap<>());

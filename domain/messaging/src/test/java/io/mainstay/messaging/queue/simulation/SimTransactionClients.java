@@ -1,0 +1,219 @@
+package io.mainstay.messaging.queue.simulation;
+
+import static io.mainstay.kernel.group.SimHost.require;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.session.RoutingQueueSession;
+import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/// Clients whose transactions ack messages in two raft groups and publish to all three. One target
+/// is often full, and some coordinators stop in the middle of a commit. The invariants:
+///
+/// - A transaction's message is in all its targets or in none, and in all if it succeeded.
+/// - Each input is acked by exactly one transaction whose message exists.
+final class SimTransactionClients {
+
+    private static final long MS = 1_000_000;
+    private static final int WORKERS = 5;
+
+    int succeeded;
+    int failed;
+    int stopped;
+
+    private record Attempt(long output, List<Long> inputs) {}
+
+    private final QueueWorkload workload;
+    private final List<QueueView> sources;
+    private final List<QueueView> targets;
+    private final List<Attempt> attempts = new ArrayList<>();
+    private final Set<Long> inputs = new TreeSet<>();
+    private List<SimRemoteNode> nodes;
+    private RandomGenerator random;
+    private int pending;
+
+    SimTransactionClients(QueueWorkload workload) {
+        this.workload = workload;
+        SimTopology topology = workload.topology();
+        this.sources = List.of(topology.declareJms(1, "left"), topology.declareJms(2, "right"));
+        this.targets =
+                List.of(
+                        topology.queue(1, Kind.FAR),
+                        topology.queue(2, Kind.SHORT),
+                        topology.queue(3, Kind.FAR));
+    }
+
+    void start(List<SimRemoteNode> remoteNodes, RandomGenerator seeded) {
+        nodes = remoteNodes;
+        random = seeded;
+        publish(nodes.getFirst().open());
+        targets.forEach(target -> consume(nodes.getLast().open(), target));
+        for (int i = 0; i < WORKERS; i++) {
+            new Worker().fetch(0);
+        }
+    }
+
+    /// Call when all queues are empty and nothing is prepared.
+    boolean isFinished() {
+        if (pending > 0) {
+            return false;
+        }
+        Set<Long> remaining = new TreeSet<>(inputs);
+        for (Attempt attempt : attempts) {
+            long copies =
+                    targets.stream()
+                            .filter(
+                                    target ->
+                                            workload.contents()
+                                                    .contains(target.id(), attempt.output))
+                            .count();
+            require(
+                    copies == 0 || copies == targets.size(),
+                    "not atomic: %s reached %d queues",
+                    attempt,
+                    copies);
+            for (long input : attempt.inputs) {
+                require(
+                        copies == 0 || remaining.remove(input),
+                        "not atomic: input %d was processed twice",
+                        input);
+            }
+        }
+        require(remaining.isEmpty(), "not atomic: inputs %s have no output", remaining);
+        return true;
+    }
+
+    private void later(int maxMs, Runnable work) {
+        workload.runAfter(random.nextLong(maxMs * MS), work);
+    }
+
+    private SentMessage newMessage(List<QueueView> queues) {
+        Set<Long> ids = new TreeSet<>(queues.stream().map(QueueView::id).toList());
+        SentMessage message =
+                new SentMessage(
+                        workload.messageChecker().newId(),
+                        20,
+                        workload.newNumber(),
+                        ids,
+                        "",
+                        "key",
+                        0,
+                        0,
+                        null);
+        workload.messageChecker().onSent(message, workload.now());
+        return message;
+    }
+
+    private void publish(QueueSession session) {
+        for (QueueView source : sources) {
+            SentMessage message = newMessage(List.of(source));
+            inputs.add(message.id());
+            pending++;
+            session.publish(message, List.of(source), (_, _) -> pending--, 0);
+        }
+        session.flush();
+        if (!workload.isHealed()) {
+            later(80, () -> publish(session));
+        }
+    }
+
+    private void consume(QueueSession session, QueueView target) {
+        session.get(
+                target,
+                false,
+                outcome -> {
+                    if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
+                        workload.messageChecker()
+                                .onRemoteDelivery(workload.newNumber(), target, delivery);
+                        session.settleFetched(target, delivery.sequence(), Settlement.ACK);
+                    }
+                    later(40, () -> consume(session, target));
+                });
+    }
+
+    /// Runs one transaction on a session of its own.
+    private final class Worker {
+        private final SimRemoteNode node = nodes.get(random.nextInt(nodes.size()));
+        private final Executor eventLoop = node.executor();
+        private final QueueSession session =
+                new RoutingQueueSession(node, task -> eventLoop.execute(() -> run(task)));
+        private final List<PendingSettlement> acks = new ArrayList<>();
+        private final List<Long> fetched = new ArrayList<>();
+        private long tasksUntilStop = Long.MAX_VALUE;
+
+        private void run(Runnable task) {
+            if (--tasksUntilStop > 0) {
+                task.run();
+            } else if (tasksUntilStop == 0) {
+                stopped++;
+                pending--;
+                end();
+            }
+        }
+
+        void fetch(int index) {
+            if (index == sources.size()) {
+                if (acks.isEmpty()) {
+                    later(100, () -> fetch(0));
+                } else {
+                    commit();
+                }
+                return;
+            }
+            QueueView source = sources.get(index);
+            session.get(
+                    source,
+                    false,
+                    outcome -> {
+                        if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
+                            fetched.add(delivery.message().body().getLong());
+                            acks.add(
+                                    new PendingSettlement(
+                                            source, null, delivery.sequence(), Settlement.ACK));
+                        }
+                        fetch(index + 1);
+                    });
+        }
+
+        private void commit() {
+            SentMessage output = newMessage(targets);
+            attempts.add(new Attempt(output.id(), fetched));
+            if (!workload.isHealed() && random.nextInt(5) == 0) {
+                tasksUntilStop = 1 + random.nextInt(10);
+            }
+            pending++;
+            session.commit(
+                    new Transaction(List.of(new Transaction.PendingPublish(output, targets)), acks),
+                    success -> {
+                        tasksUntilStop = Long.MAX_VALUE;
+                        pending--;
+                        if (success) {
+                            succeeded++;
+                            workload.messageChecker()
+                                    .onPublishOutcome(output.id(), PublishOutcome.CONFIRMED);
+                        } else {
+                            failed++;
+                        }
+                        end();
+                    });
+        }
+
+        private void end() {
+            session.close();
+            later(60, () -> new Worker().fetch(0));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.mainstay.messaging.queue.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.group.FaultMix;
+import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.Decide;
+import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/// Simulates transactions across raft groups; [SimTransactionClients] has the invariants.
+class TwoPhaseCommitSimulationTest {
+
+    @Test
+    void commitsAreAtomicAcrossFailovers() {
+        run("commitsAreAtomicAcrossFailovers", 3, TwoPhaseCommitSimulationTest::faults);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void commitsAreAtomicAcrossReplicaMoves() {
+        run(
+                "commitsAreAtomicAcrossReplicaMoves",
+                4,
+                () -> {
+                    FaultMix mix = faults();
+                    mix.replicaMoveMs = 300;
+                    return mix;
+                });
+    }
+
+    enum Bug {
+        /// The decider commits without recording that.
+        DECISION_NOT_RECORDED,
+        /// Recovery presumes an abort without the decider.
+        ABORT_NOT_CHECKED,
+        /// A group applies its step at once.
+        NOT_PREPARED;
+
+        boolean drops(QueueCommand command) {
+            return switch (this) {
+                case DECISION_NOT_RECORDED -> command instanceof Decide;
+                case ABORT_NOT_CHECKED -> command instanceof AbortIfUndecided;
+                case NOT_PREPARED -> command instanceof Prepare;
+            };
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void plantedBugIsDetected(Bug bug) {
+        QueueBugInjector injector =
+                QueueBugInjector.commands(command -> bug.drops(command) ? null : command);
+        String failure =
+                SimulationRunner.firstFailure(
+                        10,
+                        3,
+                        TwoPhaseCommitSimulationTest::faults,
+                        () -> QueueWorkload.withTwoPhaseCommits(3, injector));
+        assertThat(failure).containsPattern("not atomic|did not take it");
+    }
+
+    private static FaultMix faults() {
+        return FaultMix.withGoodClocks(5_000, 30);
+    }
+
+    private static void run(String test, int nodes, Supplier<FaultMix> faults) {
+        int[] totals = new int[3];
+        ArrayDeque<SimTransactionClients> finished = new ArrayDeque<>();
+        Runnable count =
+                () -> {
+                    if (finished.poll() instanceof SimTransactionClients clients) {
+                        totals[0] += clients.succeeded;
+                        totals[1] += clients.failed;
+                        totals[2] += clients.stopped;
+                    }
+                };
+        SimulationRunner.run(
+                "domain/messaging TwoPhaseCommitSimulationTest#" + test,
+                3,
+                nodes,
+                faults,
+                () -> {
+                    count.run();
+                    QueueWorkload workload =
+                            QueueWorkload.withTwoPhaseCommits(nodes, QueueBugInjector.NONE);
+                    finished.add(workload.transactionClients());
+                    return workload;
+                });
+        count.run();
+        System.out.println("succeeded, failed and stopped commits: " + Arrays.toString(totals));
+        assertThat(totals).doesNotContain(0);
+    }
+}
