@@ -276,6 +276,27 @@ class OpenWireTest extends ActiveMqClientCases {
     }
 
     @Test
+    void rejectingProtocolDecidesInAQueueWithoutDeadLetterSettings() throws Exception {
+        Session session =
+                session("redeliveryPolicy.maximumRedeliveries=0", Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue(name);
+        try (var connection = amqp()) {
+            var channel = connection.createChannel();
+            channel.queueDeclare(name, true, false, false, null);
+            send(session(), queue, name + " dropped", name + " kept");
+            channel.basicReject(
+                    channel.basicGet(name, false).getEnvelope().getDeliveryTag(), false);
+        }
+        expect(session.createConsumer(queue), name + " kept");
+        session.rollback();
+        expect(
+                session()
+                        .createConsumer(
+                                session.createQueue("ActiveMQ.DLQ"), "text LIKE '" + name + "%'"),
+                name + " kept");
+    }
+
+    @Test
     void scheduledMessageWaitsForSpaceInItsQueue() throws Exception {
         declareQueueForOneMessage();
         Session session = session();

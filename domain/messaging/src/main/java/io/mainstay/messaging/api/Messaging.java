@@ -1,5 +1,7 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.kernel.group.FormatLevel;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
@@ -14,6 +16,11 @@ public interface Messaging {
     /// Whether the cluster has format level 5, so that no node runs release 0.2.0.
     default boolean isFinalized() {
         return true;
+    }
+
+    /// Returns the cluster's [FormatLevel].
+    default int formatLevel() {
+        return FormatLevel.NEWEST;
     }
 
     /// The client connections of this node.

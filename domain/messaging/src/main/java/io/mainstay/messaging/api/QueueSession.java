@@ -145,7 +145,10 @@ public interface QueueSession extends AutoCloseable {
         /// Like [#REQUEUE], for a message that the application has not seen. The delivery is not counted and does not mark the message as redelivered. Needs [Messaging#isFinalized].
         RELEASE(3),
         /// Like [#REQUEUE], for a delivery that has not failed. Only a quorum queue counts it, for its delivery limit. Needs a finalized cluster.
-        RETURN(4);
+        RETURN(4),
+        /// Like [#REJECT], but a queue without a dead letter exchange uses
+        /// [QueueView#JMS_DEAD_LETTER_EXCHANGE]. Needs format level 6.
+        REJECT_JMS(5);
 
         private final int number;
 

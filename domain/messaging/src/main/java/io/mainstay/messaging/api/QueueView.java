@@ -35,6 +35,9 @@ public record QueueView(
     /// The value of [#COLOCATE_WITH] for queues that JMS clients create. They share a raft group with each other and with scheduled messages. It names no queue, and later declarations may omit it.
     public static final String JMS_COLOCATION = "amq.jms";
 
+    /// The exchange that leads to `ActiveMQ.DLQ`.
+    public static final String JMS_DEAD_LETTER_EXCHANGE = "jms.dead-letters";
+
     /// The queue argument with the id of an MQTT session or shared subscription.
     public static final String MQTT_OWNER = "x-mqtt-owner";
 

@@ -42,7 +42,7 @@ public final class DeliverySpans {
                     switch (settlement) {
                         case ACK -> Outcome.ACKED;
                         case REQUEUE, RELEASE, RETURN -> Outcome.REQUEUED;
-                        case REJECT -> Outcome.REJECTED;
+                        case REJECT, REJECT_JMS -> Outcome.REJECTED;
                     });
         }
     }

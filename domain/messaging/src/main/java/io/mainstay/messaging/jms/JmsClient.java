@@ -2,6 +2,7 @@ package io.mainstay.messaging.jms;
 
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.MessageSelector;
+import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
@@ -13,6 +14,7 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -250,11 +252,17 @@ public final class JmsClient {
         return (durable ? "jms.durable." : "jms.shared.") + scope + "." + subscription;
     }
 
-    /// Recreates the dead letter queue of a queue, if an operator has deleted it.
-    public CompletableFuture<?> prepareDeadLetters(QueueView queue) {
+    /// Returns the settlement for a message that the application has failed to process. It creates
+    /// `ActiveMQ.DLQ` first, if the message goes there.
+    public CompletableFuture<Settlement> prepareReject(QueueView subscribed) {
+        // Policies may have changed since the subscription.
+        QueueView queue = Objects.requireNonNullElse(queues.lookUp(subscribed.name()), subscribed);
+        if (queues.mayUseDeadLetterQueue(queue)) {
+            return queues.ensureDeadLetterQueue().thenApply(_ -> Settlement.REJECT_JMS);
+        }
         return JmsQueueProvisioner.usesDeadLetterQueue(queue)
-                ? queues.ensureDeadLetterQueue()
-                : CompletableFuture.completedFuture(null);
+                ? queues.ensureDeadLetterQueue().thenApply(_ -> Settlement.REJECT)
+                : CompletableFuture.completedFuture(Settlement.REJECT);
     }
 
     /// Deletes the queue of a subscription that ends with its consumer.

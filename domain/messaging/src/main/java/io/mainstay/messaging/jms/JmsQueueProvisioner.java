@@ -1,5 +1,6 @@
 package io.mainstay.messaging.jms;
 
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 final class JmsQueueProvisioner {
 
     private static final String DEAD_LETTER_QUEUE = "ActiveMQ.DLQ";
-    private static final String DEAD_LETTER_EXCHANGE = "jms.dead-letters";
+    private static final String DEAD_LETTER_EXCHANGE = QueueView.JMS_DEAD_LETTER_EXCHANGE;
 
     /// As in ActiveMQ, non-persistent messages are dropped instead.
     private static final FieldTable ONLY_PERSISTENT =
@@ -74,6 +75,20 @@ final class JmsQueueProvisioner {
 
     static boolean usesDeadLetterQueue(QueueView queue) {
         return DEAD_LETTER_EXCHANGE.equals(queue.settings().deadLetterExchange());
+    }
+
+    /// Whether a queue has no dead letter settings and may use those of JMS. A dead letter queue
+    /// itself may not, because its messages would return to it.
+    boolean mayUseDeadLetterQueue(QueueView queue) {
+        VhostView vhost = client.messaging().topology().view().vhost(queue.vhost());
+        return queue.settings().deadLetterExchange() == null
+                && client.messaging().formatLevel() >= FormatLevel.V0_4
+                && !queue.isExclusive()
+                && queue.type() != QueueView.Type.STREAM
+                && !queue.name().equals(DEAD_LETTER_QUEUE)
+                && vhost != null
+                && vhost.bindingsTo(queue.name(), false).stream()
+                        .noneMatch(binding -> binding.source().equals(DEAD_LETTER_EXCHANGE));
     }
 
     /// Does nothing if an operator has bound other queues instead. The queue is the server's choice, so the user needs no permission for it.

@@ -341,6 +341,11 @@ public final class MessagingService implements Messaging, AutoCloseable {
     }
 
     @Override
+    public int formatLevel() {
+        return formatLevel.getAsInt();
+    }
+
+    @Override
     public boolean isFinalized() {
         return finalized.getAsBoolean();
     }

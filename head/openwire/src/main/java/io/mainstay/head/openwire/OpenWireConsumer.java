@@ -53,6 +53,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
 
     private @Nullable ClientConsumer source;
     private String producerName = "";
+    private Settlement rejection = Settlement.REJECT;
     private int prefetch;
     private int credit;
 
@@ -283,14 +284,15 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                 && (transacted || transactions.mayBeOpenIn(info.id().session()))
                 && messages.holdSuspectedDuplicate(ack.last())) {
             context.socket()
-                    .await(
-                            context.jms().prepareDeadLetters(source().queue()),
-                            _ -> repeatPull(ack));
-        } else if (ack.type() == AckType.POISON) {
+                    .await(context.jms().prepareReject(source().queue()), _ -> repeatPull(ack));
+        } else if (ack.type() == AckType.POISON
+                || ack.type() == AckType.EXPIRED
+                        && ack.transaction() == OpenWireRequest.NO_TRANSACTION) {
             context.socket()
                     .await(
-                            context.jms().prepareDeadLetters(source().queue()),
-                            _ -> {
+                            context.jms().prepareReject(source().queue()),
+                            prepared -> {
+                                rejection = prepared;
                                 settle(ack);
                                 if (isDuplicate(ack)) {
                                     repeatPull(ack);
@@ -368,7 +370,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             return dropDuplicate(entry);
         }
         boolean failed = ack.type() == AckType.POISON || ack.type() == AckType.EXPIRED;
-        return failed ? Settlement.REJECT : Settlement.ACK;
+        return failed ? rejection : Settlement.ACK;
     }
 
     /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have

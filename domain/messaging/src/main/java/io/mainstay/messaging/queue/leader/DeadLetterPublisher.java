@@ -345,10 +345,16 @@ final class DeadLetterPublisher {
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
         }
         String exchange = queue.view.settings().deadLetterExchange();
+        if (exchange == null && item.reason == DeadLetterReason.REJECTED) {
+            exchange = QueueView.JMS_DEAD_LETTER_EXCHANGE;
+        }
         MessageProperties after = properties.withHeaders(deathHeaders).withoutExpiration();
         // Like ActiveMQ, a JMS queue drops an expired message that is not persistent.
-        if (item.reason != DeadLetterReason.EXPIRED || after.persistent() || !queue.view.isJms()) {
-            route(exchange == null ? "" : exchange, keys, after, targets);
+        if (exchange != null
+                && (item.reason != DeadLetterReason.EXPIRED
+                        || after.persistent()
+                        || !queue.view.isJms())) {
+            route(exchange, keys, after, targets);
         }
         if (item.reason != DeadLetterReason.REJECTED) {
             FieldTable history = deathHeaders;

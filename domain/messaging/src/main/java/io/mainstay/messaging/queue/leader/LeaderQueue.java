@@ -116,7 +116,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
                         handoff ->
                                 discard(
                                         handoff.key(),
-                                        NumberedEnum.of(DeadLetterReason.class, handoff.detail())));
+                                        NumberedEnum.of(DeadLetterReason.class, handoff.detail()),
+                                        true));
     }
 
     @Override
@@ -164,12 +165,16 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     /// Dead-letters or drops a message that is neither ready nor unacked any more.
     void discard(long sequence, DeadLetterReason reason) {
+        discard(sequence, reason, view.settings().deadLetterExchange() != null);
+    }
+
+    private void discard(long sequence, DeadLetterReason reason, boolean isDeadLettered) {
         if (isClosed()) {
             return;
         }
         returnCounts.remove(sequence);
         readAhead.evict(sequence);
-        if (view.settings().deadLetterExchange() == null) {
+        if (!isDeadLettered) {
             settlements.add(sequence);
             dispatcher.flushSettlements();
         } else {
@@ -390,6 +395,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             case RETURN -> requeue(sequence, false);
             case RELEASE -> release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
+            case REJECT_JMS -> discard(sequence, DeadLetterReason.REJECTED, true);
         }
     }
 
