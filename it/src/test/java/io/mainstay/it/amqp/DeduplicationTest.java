@@ -60,6 +60,18 @@ class DeduplicationTest {
     }
 
     @Test
+    void rowOfASlowTransactionIsStoredOnce(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
+        String queue = amqp.queue(channel);
+        for (int sequence : new int[] {1, 100_000, 2, 1, 2}) {
+            publish(channel, "", queue, "orders", sequence);
+        }
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.drain(channel, queue))
+                .containsExactly("orders 1", "orders 100000", "orders 2");
+    }
+
+    @Test
     void eachQueueDeduplicatesSeparately(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();
         String exchange = amqp.exchange(channel, "fanout");

@@ -127,10 +127,11 @@ final class MachineCatalog {
                     GoldenMachine.of(
                             () -> new TopologyMachine(() -> new SlotMap(2)), TopologyCommand.class),
                     GoldenMachine.of(
-                            QueueMachine::new,
-                            QueueCommand.class,
-                            PayloadCommands::encode,
-                            QueueCommandCodec::version),
+                                    QueueMachine::new,
+                                    QueueCommand.class,
+                                    PayloadCommands::encode,
+                                    QueueCommandCodec::version)
+                            .withExamples(QueueExamples.ALL),
                     GoldenMachine.of(
                                     () -> new CoordinationMachine((_, _) -> {}),
                                     CoordinationCommand.class)

@@ -10,8 +10,12 @@ import java.nio.charset.StandardCharsets;
 /// The id arrives in two headers, which are then removed. A client that forwards the message
 /// therefore does not publish under another publisher's name.
 ///
+/// An application's numbers may arrive in any order, so queues [track their gaps][#tracksGaps]. The
+/// numbers that protocols assign arrive nearly in order, and old ones count as stored.
+///
 /// @param publisher 1 to [#MAX_PUBLISHER_BYTES] bytes of UTF-8
-/// @param sequence not negative, and unique among the publisher's messages
+/// @param sequence a number that is unique among the publisher's messages, or its complement if
+///     gaps are tracked. So that choice also passes through forwarded and held transactions
 public record PublishId(String publisher, long sequence) {
 
     public static final String PUBLISHER_HEADER = "x-deduplication-publisher";
@@ -28,7 +32,21 @@ public record PublishId(String publisher, long sequence) {
         if (publisher == null && sequence == null) {
             return null;
         }
-        return new PublishId(publisher(publisher), sequence(sequence));
+        return withGapTracking(publisher(publisher), sequence(sequence));
+    }
+
+    /// @param number not negative
+    public static PublishId withGapTracking(String publisher, long number) {
+        return new PublishId(publisher, ~number);
+    }
+
+    /// Whether a queue must not take a missing old number for a duplicate. Needs format level 6.
+    public boolean tracksGaps() {
+        return sequence < 0;
+    }
+
+    public long number() {
+        return tracksGaps() ? ~sequence : sequence;
     }
 
     /// Returns the headers without the two deduplication headers, as queues store them.

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.command;
 
 import io.mainstay.messaging.message.HandoffId;
+import io.mainstay.messaging.message.PublishId;
 
 import java.util.List;
 
@@ -51,9 +52,13 @@ public sealed interface QueueCommand {
 
     /// An idempotent publish: queues that already have this message of the publisher skip it.
     ///
-    /// @param publisher see [io.mainstay.messaging.message.PublishId]
+    /// @param publisher with `sequence`: see [PublishId]
     /// @param publish a [Publish] or [PublishChunked]
-    record Once(String publisher, long sequence, QueueCommand publish) implements QueueCommand {}
+    record Once(String publisher, long sequence, QueueCommand publish) implements QueueCommand {
+        public PublishId id() {
+            return new PublishId(publisher, sequence);
+        }
+    }
 
     /// Records the id under which a message is moved to other queues, until it is settled. Has no
     /// effect if the message has an id already, or is settled.
@@ -93,7 +98,8 @@ public sealed interface QueueCommand {
 
     /// Makes a transaction all or nothing. Unless its conditions hold, it replies `INCOMPLETE` and the rest of its entry is skipped. It is logged even if the leader knows that it fails, because the entry may repeat a [Numbered] one that succeeded.
     ///
-    /// @param ownsAcked whether the client still had every message that the transaction acks
+    /// @param ownsAcked whether the client still had every message that the transaction acks,
+    ///     and no deduplication id was too old
     /// @param space triples of queue id, messages and body bytes that must fit within the queue's limits
     record Guard(boolean ownsAcked, long[] space) implements QueueCommand {}
 

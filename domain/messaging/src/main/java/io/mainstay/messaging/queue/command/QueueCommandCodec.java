@@ -103,6 +103,9 @@ public final class QueueCommandCodec {
     /// The format version of [BeginHandoff] and [Handoff] commands.
     public static final int HANDOFF_VERSION = FormatLevel.V0_4;
 
+    /// The format version of a [Once] command whose id tracks gaps.
+    public static final int GAP_TRACKING_VERSION = FormatLevel.V0_4;
+
     /// The size of a handoff command without the wrapped command.
     public static final int HANDOFF_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
@@ -179,6 +182,7 @@ public final class QueueCommandCodec {
                     CommitRole.LEVEL;
             case Publish publish -> version(publish.targets());
             case PublishChunked publish -> version(publish.targets());
+            case Once once when once.id().tracksGaps() -> GAP_TRACKING_VERSION;
             case Guard _ -> FormatLevel.V0_3;
             case Numbered _ -> NUMBERED_VERSION;
             default -> VERSION;

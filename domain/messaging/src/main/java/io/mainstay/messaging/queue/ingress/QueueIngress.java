@@ -413,8 +413,13 @@ public final class QueueIngress {
             return QueueIngress.commandBytes(message, targets.length / 2);
         }
 
+        /// Returns the format version of the publish command.
+        public int version() {
+            return QueueIngress.version(message, targets);
+        }
+
         private void write(Proposal proposal) {
-            write(proposal.addInPlace(MachineId.QUEUES, version(message, targets), commandBytes()));
+            write(proposal.addInPlace(MachineId.QUEUES, version(), commandBytes()));
         }
 
         /// Writes the publish command, whose size is [#commandBytes].
@@ -467,6 +472,9 @@ public final class QueueIngress {
     }
 
     private static int version(OutgoingMessage message, long[] targets) {
+        if (message.publishId() instanceof PublishId id && id.tracksGaps()) {
+            return QueueCommandCodec.GAP_TRACKING_VERSION;
+        }
         return message.handoffId() == null
                 ? QueueCommandCodec.version(targets)
                 : QueueCommandCodec.HANDOFF_VERSION;

@@ -133,7 +133,7 @@ final class MultiEntryCommit {
         if (!proposal.fits(bytes)) {
             return false;
         }
-        next.write(beginHeld(proposal, QueueCommandCodec.version(next.targets()), bytes));
+        next.write(beginHeld(proposal, next.version(), bytes));
         advanceMessage();
         return true;
     }
@@ -152,11 +152,7 @@ final class MultiEntryCommit {
             if (!proposal.fits(bytes)) {
                 return false;
             }
-            next.writeChunked(
-                    beginHeld(proposal, QueueCommandCodec.version(next.targets()), bytes),
-                    process,
-                    upload,
-                    chunks);
+            next.writeChunked(beginHeld(proposal, next.version(), bytes), process, upload, chunks);
             body = null;
             advanceMessage();
             return true;

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
@@ -107,8 +108,11 @@ final class QueueCommitStep {
         long bytes = encodedBytes(messages, commands);
         boolean isStrict = isStrict();
         long[] space = neededSpace();
-        if (isStrict || space.length > 0 && dispatcher.context().supportsAtomicCommits()) {
-            prefix.add(new QueueCommand.Guard(ownsAcked || !isStrict, space));
+        if (isStrict
+                || tracksGaps()
+                || space.length > 0 && dispatcher.context().supportsAtomicCommits()) {
+            prefix.add(
+                    new QueueCommand.Guard((ownsAcked || !isStrict) && !hasForgottenId(), space));
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
         if (role != null) {
@@ -150,6 +154,28 @@ final class QueueCommitStep {
             }
         }
         return settles.stream().anyMatch(PendingSettlement::isAllOrNothing);
+    }
+
+    private boolean tracksGaps() {
+        for (TargetedMessage each : messages) {
+            if (each.message().publishId() instanceof PublishId id && id.tracksGaps()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasForgottenId() {
+        for (TargetedMessage each : messages) {
+            if (each.message().publishId() instanceof PublishId id) {
+                for (int i = 0; i < each.targets().length; i += 2) {
+                    if (dispatcher.isForgotten(each.targets()[i], id)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 
     /// Returns [QueueCommand.Guard#space] for the target queues that reject publishes when full.

@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
@@ -144,6 +145,11 @@ public final class QueueDispatcher {
 
     PreparedAcks preparedAcks() {
         return preparedAcks;
+    }
+
+    /// See [QueueMachine#isForgotten].
+    boolean isForgotten(long queue, PublishId id) {
+        return machine.isForgotten(queue, id);
     }
 
     /// Waits for earlier publishes that are not in the log yet.

@@ -15,6 +15,7 @@ import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
+import io.mainstay.messaging.queue.ingress.DowngradedMessage;
 import io.mainstay.messaging.queue.ingress.PublishSink;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /// A connection's [QueueSession]. Routes publishes to the [QueueIngress] of their raft groups, and
@@ -42,6 +44,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     private final QueueGroupAccess groups;
     private final LongSupplier delayStartMs;
+    private final IntSupplier formatLevel;
     private final Executor executor;
 
     /// Created when a raft group is first used.
@@ -66,6 +69,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         this.memory = memory;
         this.groups = groups;
         this.delayStartMs = () -> groups.delayClock().startMs();
+        this.formatLevel = groups::formatLevel;
         this.executor = executor;
         this.throttle = new PublisherThrottle(groups.throttledQueues());
     }
@@ -139,7 +143,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         route.unflushed = true;
         int bytes =
                 route.ingress.publish(
-                        message,
+                        DowngradedMessage.ifNeeded(message, formatLevel),
                         sharedBody,
                         PublishTargets.of(queues, message.priority(), delayStartMs),
                         PublishTargets.durability(message, queues),
@@ -278,9 +282,15 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     @Override
     public void commit(Transaction transaction, Consumer<Boolean> done) {
+        List<Transaction.PendingPublish> publishes = new ArrayList<>(transaction.publishes());
+        publishes.replaceAll(
+                each ->
+                        new Transaction.PendingPublish(
+                                DowngradedMessage.ifNeeded(each.message(), formatLevel),
+                                each.targets()));
         new MultiGroupCommit(
                         group -> route(group).leader,
-                        transaction,
+                        new Transaction(publishes, transaction.settlements()),
                         delayStartMs,
                         this::execute,
                         done)

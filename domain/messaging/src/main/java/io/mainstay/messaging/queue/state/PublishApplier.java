@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
 import io.mainstay.kernel.timer.ClockReading;
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
@@ -27,9 +28,10 @@ final class PublishApplier {
     private final PreparedTransactions prepared;
     private final QueueChangeTracker changes;
     private boolean isDecided;
+    private boolean isGuarded;
 
     /// The id of an idempotent publish, and the windows that deduplicate it.
-    record MessageId(PublishDeduplicator windows, String publisher, long sequence) {}
+    record MessageId(PublishDeduplicator windows, PublishId id) {}
 
     PublishApplier(
             Map<Long, QueueState> queues,
@@ -54,6 +56,11 @@ final class PublishApplier {
         isDecided = decided;
     }
 
+    /// Sets whether the next publishes belong to a transaction whose ids the leader has checked.
+    void setGuarded(boolean guarded) {
+        isGuarded = guarded;
+    }
+
     Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable MessageId once) {
         return publish(timeMs, publish, once, NO_CHUNKS) >= 0
                 ? QueueMachine.STORED
@@ -61,10 +68,7 @@ final class PublishApplier {
     }
 
     Applied<PublishReply> publishOnce(long timeMs, Once once) {
-        return publishOnce(
-                timeMs,
-                once.publish(),
-                new MessageId(publishDeduplicator, once.publisher(), once.sequence()));
+        return publishOnce(timeMs, once.publish(), new MessageId(publishDeduplicator, once.id()));
     }
 
     Applied<PublishReply> publishOnce(long timeMs, Handoff handoff) {
@@ -72,7 +76,8 @@ final class PublishApplier {
         return publishOnce(
                 timeMs,
                 handoff.publish(),
-                new MessageId(handoffs.received, publisher, handoff.id().sequence()));
+                new MessageId(
+                        handoffs.received, new PublishId(publisher, handoff.id().sequence())));
     }
 
     private Applied<PublishReply> publishOnce(long timeMs, QueueCommand command, MessageId once) {
@@ -123,10 +128,17 @@ final class PublishApplier {
                         publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
         for (int i = 0; i < targets.length; i += 2) {
             QueueState queue = queues.get(targets[i]);
-            if (once != null && once.windows().has(targets[i], once.publisher(), once.sequence())) {
+            if (once != null && once.windows().has(targets[i], once.id())) {
                 if (once.windows() == publishDeduplicator) {
                     countDuplicate(targets[i]);
                 }
+                continue;
+            }
+            if (once != null
+                    && !isGuarded
+                    && !isDecided
+                    && once.windows().isForgotten(targets[i], once.id())) {
+                allStored = false;
                 continue;
             }
             if (queue == null) {
@@ -160,7 +172,7 @@ final class PublishApplier {
     /// Records that the queue has the message, so that a retry is detected as a duplicate.
     private void recordSequence(long queue, @Nullable MessageId once, long timeMs) {
         if (once != null) {
-            once.windows().add(queue, once.publisher(), once.sequence(), timeMs);
+            once.windows().add(queue, once.id(), timeMs);
         }
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
+import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +28,35 @@ final class PublishDeduplicator {
 
     static final long IDLE_TIMEOUT_MS = 7L * 24 * 60 * 60 * 1_000;
 
+    /// The limit for all windows together. Each gap takes up to 48 bytes of heap.
+    static final int MAX_GAPS = 32_768;
+
     /// The least recently used window first.
     private final LinkedHashSet<SequenceWindow> all = new LinkedHashSet<>();
 
     /// The windows by queue and publisher, the least recently used first.
     private final Map<Long, LinkedHashMap<String, SequenceWindow>> byQueue = new HashMap<>();
 
+    private int gapCount;
+
     /// Returns whether the queue has already stored the message.
-    boolean has(long queue, String publisher, long sequence) {
-        SequenceWindow window = window(queue, publisher);
-        return window != null && window.has(sequence);
+    boolean has(long queue, PublishId id) {
+        SequenceWindow window = window(queue, id.publisher());
+        return window != null
+                && window.has(id.number())
+                && !(id.tracksGaps() && window.isForgotten(id.number()));
+    }
+
+    /// Returns whether the message is too old to know if it is a duplicate.
+    boolean isForgotten(long queue, PublishId id) {
+        return id.tracksGaps()
+                && window(queue, id.publisher()) instanceof SequenceWindow window
+                && window.isForgotten(id.number());
     }
 
     /// Records that the queue has stored the message.
-    void add(long queue, String publisher, long sequence, long timeMs) {
+    void add(long queue, PublishId id, long timeMs) {
+        String publisher = id.publisher();
         SequenceWindow window = window(queue, publisher);
         if (window == null) {
             evict(queue, timeMs);
@@ -51,7 +67,28 @@ final class PublishDeduplicator {
             windowsOf(queue).putLast(publisher, window);
         }
         window.usedMs = timeMs;
-        window.add(sequence);
+        if (id.tracksGaps()) {
+            window.trackGaps();
+        }
+        gapCount -= window.gapCount();
+        window.add(id.number());
+        gapCount += window.gapCount();
+        if (gapCount > MAX_GAPS) {
+            trimGaps();
+        }
+    }
+
+    /// Frees a quarter of the gaps, from the windows that have the most.
+    private void trimGaps() {
+        for (int max = MAX_GAPS / 2; gapCount > MAX_GAPS / 4 * 3; max /= 2) {
+            gapCount = 0;
+            for (SequenceWindow window : all) {
+                if (window.gaps != null) {
+                    window.gaps.trimTo(max);
+                }
+                gapCount += window.gapCount();
+            }
+        }
     }
 
     private @Nullable SequenceWindow window(long queue, String publisher) {
@@ -82,6 +119,7 @@ final class PublishDeduplicator {
 
     private void remove(SequenceWindow window) {
         all.remove(window);
+        gapCount -= window.gapCount();
         LinkedHashMap<String, SequenceWindow> queueWindows = windowsOf(window.queue);
         queueWindows.remove(window.publisher);
         if (queueWindows.isEmpty()) {
@@ -94,6 +132,7 @@ final class PublishDeduplicator {
         LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.remove(queue);
         if (queueWindows != null) {
             queueWindows.values().forEach(all::remove);
+            gapCount -= queueWindows.values().stream().mapToInt(SequenceWindow::gapCount).sum();
         }
     }
 
@@ -102,6 +141,7 @@ final class PublishDeduplicator {
     }
 
     void clear() {
+        gapCount = 0;
         all.clear();
         byQueue.clear();
     }
@@ -120,6 +160,29 @@ final class PublishDeduplicator {
                 out.put(padded.getLong());
             }
             window.write(out);
+        }
+    }
+
+    boolean tracksGaps() {
+        return all.stream().anyMatch(window -> window.gaps != null);
+    }
+
+    /// ```
+    /// for each window, in the same order: whether it tracks gaps, and if so its SequenceGaps
+    /// ```
+    void writeGaps(QueueSnapshot.Writer out) {
+        for (SequenceWindow window : all) {
+            out.put(window.gaps == null ? 0 : 1);
+            if (window.gaps != null) {
+                window.gaps.write(out);
+            }
+        }
+    }
+
+    void readGaps(StoredInput in) {
+        for (SequenceWindow window : all) {
+            window.gaps = in.getLong() == 0 ? null : SequenceGaps.read(in);
+            gapCount += window.gapCount();
         }
     }
 

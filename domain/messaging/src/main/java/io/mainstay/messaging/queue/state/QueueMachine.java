@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.kernel.timer.Timers;
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
@@ -168,6 +169,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// Apply thread only.
     public CommitDecisions decisions() {
         return transactions.decisions;
+    }
+
+    /// Whether the queue rejects this id, because it is too old to deduplicate. Apply thread only.
+    public boolean isForgotten(long queue, PublishId id) {
+        return publishDeduplicator.isForgotten(queue, id);
     }
 
     /// Returns the time from which any command expires an abandoned upload or transaction;
@@ -515,7 +521,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public int writtenVersion() {
-        return QueueSnapshot.writtenVersion(handoffs, transactions);
+        return QueueSnapshot.writtenVersion(handoffs, transactions, publishDeduplicator);
     }
 
     @Override

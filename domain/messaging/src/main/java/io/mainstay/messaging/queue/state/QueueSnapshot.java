@@ -25,9 +25,9 @@ import java.util.zip.CRC32C;
 /// ```
 /// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
 /// [HeldCommands], [ProposalDeduplicator] (since version 5), [HandoffState] (6),
-/// [PreparedTransactions] and [CommitDecisions] (7). Versions 6 and 7 are written only if their
-/// sections are not empty. In version 3, all blocks but the last have 1,024 entries, and their
-/// numbers are not written.
+/// [PreparedTransactions], [CommitDecisions] and [SequenceGaps] (7). Versions 6 and 7 are written
+/// only if their sections are not empty. In version 3, all blocks but the last have 1,024 entries,
+/// and their numbers are not written.
 ///
 /// All numbers are longs, and a list is prefixed with its length. Entries of settled messages above
 /// the floor are written too, because an index has no holes. A block in the [BlockStore] is only
@@ -52,8 +52,11 @@ final class QueueSnapshot {
 
     private QueueSnapshot() {}
 
-    static int writtenVersion(HandoffState handoffs, QueueTransactionState transactions) {
-        if (transactions.hasTwoPhaseState()) {
+    static int writtenVersion(
+            HandoffState handoffs,
+            QueueTransactionState transactions,
+            PublishDeduplicator publishes) {
+        if (transactions.hasTwoPhaseState() || publishes.tracksGaps()) {
             return VERSION;
         }
         return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : HANDOFFS_VERSION;
@@ -85,13 +88,14 @@ final class QueueSnapshot {
         publishDeduplicator.write(out);
         transactions.held.write(out);
         proposalDeduplicator.write(out);
-        int version = writtenVersion(handoffs, transactions);
+        int version = writtenVersion(handoffs, transactions, publishDeduplicator);
         if (version >= HANDOFFS_VERSION) {
             handoffs.write(out);
         }
         if (version == VERSION) {
             transactions.prepared.write(out);
             transactions.decisions.write(out);
+            publishDeduplicator.writeGaps(out);
         }
         out.flush();
     }
@@ -207,6 +211,7 @@ final class QueueSnapshot {
         if (version == VERSION) {
             transactions.prepared.read(in);
             transactions.decisions.read(in);
+            publishDeduplicator.readGaps(in);
         }
     }
 

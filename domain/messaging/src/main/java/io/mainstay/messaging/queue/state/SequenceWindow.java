@@ -2,14 +2,16 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredInput;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 
 /// A sliding window of the sequences that one queue has received from one publisher. Sequences that
-/// are [#SIZE] or more below the highest count as received.
+/// are [#SIZE] or more below the highest count as received, unless the window
+/// [tracks gaps][#trackGaps].
 ///
 /// Sequences may arrive out of order: a publisher uses several channels, and retries a rejected
-/// message after its successors. A message that was never stored is accepted whenever it arrives,
-/// provided that its publisher has fewer than [#SIZE] unconfirmed messages.
+/// message after its successors.
 final class SequenceWindow {
 
     /// The window size in sequences; a power of 2.
@@ -22,6 +24,9 @@ final class SequenceWindow {
     long usedMs;
     private long highest;
 
+    /// `null` unless gaps are tracked.
+    @Nullable SequenceGaps gaps;
+
     /// One bit per sequence, modulo [#SIZE].
     private final long[] bits = new long[WORDS];
 
@@ -31,19 +36,60 @@ final class SequenceWindow {
         this.highest = -1;
     }
 
+    /// Records from now on which sequences leave the window without having arrived.
+    void trackGaps() {
+        if (gaps == null) {
+            gaps = new SequenceGaps(lowestInWindow());
+        }
+    }
+
+    private long lowestInWindow() {
+        return Math.max(0, highest - SIZE + 1);
+    }
+
+    int gapCount() {
+        return gaps == null ? 0 : gaps.count();
+    }
+
+    /// Whether it is not known any more if the sequence has arrived. [#has] is then true.
+    boolean isForgotten(long sequence) {
+        return sequence < (gaps == null ? lowestInWindow() : gaps.floor());
+    }
+
     boolean has(long sequence) {
         if (sequence > highest) {
             return false;
         }
-        return highest - sequence >= SIZE || (bits[word(sequence)] & bit(sequence)) != 0;
+        if (highest - sequence >= SIZE) {
+            return gaps == null || !gaps.contains(sequence);
+        }
+        return (bits[word(sequence)] & bit(sequence)) != 0;
     }
 
     void add(long sequence) {
         if (sequence > highest) {
+            if (gaps != null) {
+                addGapsUpTo(sequence - SIZE, gaps);
+            }
             clearUpTo(sequence);
             highest = sequence;
         }
-        bits[word(sequence)] |= bit(sequence);
+        if (highest - sequence < SIZE) {
+            bits[word(sequence)] |= bit(sequence);
+        } else if (gaps != null) {
+            gaps.remove(sequence);
+        }
+    }
+
+    private void addGapsUpTo(long last, SequenceGaps into) {
+        for (long leaving = lowestInWindow(); leaving <= Math.min(last, highest); leaving++) {
+            if (!has(leaving)) {
+                into.append(leaving, leaving);
+            }
+        }
+        if (last > highest) {
+            into.append(highest + 1, last);
+        }
     }
 
     /// Clears the bits above the current highest sequence, which still belong to older sequences.

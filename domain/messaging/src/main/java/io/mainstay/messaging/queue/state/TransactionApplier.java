@@ -64,6 +64,7 @@ final class TransactionApplier {
         preparing = null;
         deciding = null;
         publishes.setDecided(false);
+        publishes.setGuarded(false);
     }
 
     Applied<PublishReply> apply(long timeMs, QueueCommand command) {
@@ -81,7 +82,10 @@ final class TransactionApplier {
                 yield STORED;
             }
             case CommitHeld commit -> commitHeld(timeMs, commit);
-            case Guard guard -> continueIf(guard.ownsAcked() && publishes.hasSpace(guard.space()));
+            case Guard guard -> {
+                publishes.setGuarded(true);
+                yield continueIf(guard.ownsAcked() && publishes.hasSpace(guard.space()));
+            }
             case Prepare(CommitId id, int decider) -> {
                 preparing = id;
                 changes.onTransactionsChanged();

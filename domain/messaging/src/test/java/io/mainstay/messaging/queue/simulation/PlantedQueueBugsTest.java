@@ -191,7 +191,7 @@ class PlantedQueueBugsTest {
                 () ->
                         QueueBugInjector.commands(
                                 command ->
-                                        command instanceof Once once && once.sequence() % 5 == 4
+                                        command instanceof Once once && once.id().number() % 5 == 4
                                                 ? null
                                                 : command),
                 "did not take it"),

@@ -272,7 +272,7 @@ final class SimQueueClients {
                         targets.getFirst().name(),
                         0,
                         0,
-                        new PublishId("publisher-" + group, numbered++));
+                        PublishId.withGapTracking("publisher-" + group, 1_001L * numbered++));
         messageChecker.onSent(message, workload.now());
         send(message, targets);
     }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /// Tests the deduplication of idempotent publishes. Complements the generated histories of
 /// [QueueMachineTest].
@@ -46,6 +48,48 @@ class IdempotentPublishTest {
         assertThat(queue().messages()).isEqualTo(3);
         publish(QUEUE, "p", 2, 0);
         assertThat(queue().messages()).isEqualTo(3);
+    }
+
+    @Test
+    void lateSequenceIsStoredOnceAndAForgottenOneIsRejected() {
+        open(-1);
+        publishTracked("outbox", 1);
+        publishTracked("outbox", 1_000_000);
+        long last = 4L * PublishDeduplicator.MAX_GAPS;
+        for (long number = 0; number <= last; number += 2) {
+            publishTracked("sparse", number);
+        }
+        machine = copy();
+        long before = queue().messages();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(
+                            List.of(
+                                    publishTracked("outbox", 1),
+                                    publishTracked("outbox", 2),
+                                    publishTracked("sparse", last - 30_001)))
+                    .containsOnly(PublishReply.STORED);
+            assertThat(publishTracked("sparse", 1)).isEqualTo(PublishReply.REJECTED);
+        }
+
+        assertThat(queue().messages()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void sequenceThatLeftTheWindowBeforeAnUpgradeIsRejected() {
+        open(-1);
+        publish(QUEUE, "p", 10_000, 0);
+        assertThat(publishTracked("p", 10_000)).isEqualTo(PublishReply.STORED);
+        assertThat(publishTracked("p", 1)).isEqualTo(PublishReply.REJECTED);
+        publishTracked("p", 20_000);
+        assertThat(publishTracked("p", 1)).isEqualTo(PublishReply.REJECTED);
+        publishTracked("p", 9_999);
+        assertThat(queue().messages()).isEqualTo(3);
+    }
+
+    private PublishReply publishTracked(String publisher, long number) {
+        return publish(
+                QUEUE, publisher, PublishId.withGapTracking(publisher, number).sequence(), 0);
     }
 
     @Test

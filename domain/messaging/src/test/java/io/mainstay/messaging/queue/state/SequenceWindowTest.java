@@ -44,6 +44,26 @@ class SequenceWindowTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void containsExactlyTheReceivedSequencesIfItTracksGaps(long seed) {
+        RandomGenerator random = new SplittableRandom(seed);
+        SequenceWindow window = new SequenceWindow(1, "p");
+        window.trackGaps();
+        TreeSet<Long> received = new TreeSet<>();
+        long next = 0;
+        for (int step = 0; step < 50_000; step++) {
+            next += random.nextInt(5_000) == 0 ? random.nextInt(3 * SIZE) : random.nextInt(2);
+            long sequence = random.nextBoolean() ? next : random.nextLong(next + 1);
+            assertThat(window.has(sequence)).isEqualTo(!received.add(sequence));
+            window.add(sequence);
+        }
+        window.add(Long.MAX_VALUE);
+        for (long sequence = 0; sequence < next + SIZE; sequence++) {
+            assertThat(window.has(sequence)).isEqualTo(received.contains(sequence));
+        }
+    }
+
     @Test
     void acceptsMissingSequencesInAnyOrder() {
         SequenceWindow window = new SequenceWindow(1, "p");
