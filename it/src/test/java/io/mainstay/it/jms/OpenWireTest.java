@@ -2,7 +2,6 @@ package io.mainstay.it.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.jms.admin.RMQConnectionFactory;
@@ -51,6 +50,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -348,20 +348,51 @@ class OpenWireTest extends ActiveMqClientCases {
     }
 
     @Test
-    void fullSubscriberThatMissesAScheduledMessageIsLogged() throws Exception {
-        declareQueueForOneMessage();
+    void eachFullSubscriberGetsItsScheduledMessagesOnce() throws Exception {
+        List<String> full = List.of(name + ".a", name + ".b");
         try (var connection = amqp()) {
-            connection.createChannel().queueBind(name, "amq.topic", name);
+            var channel = connection.createChannel();
+            for (String queue : full) {
+                channel.queueDeclare(
+                        queue,
+                        true,
+                        false,
+                        false,
+                        Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+                channel.queueBind(queue, "amq.topic", name);
+            }
         }
         Session session = session();
         Topic topic = session.createTopic(name);
         send(session, topic, "first");
         MessageConsumer subscriber = session.createConsumer(topic);
-        Message scheduled = session.createTextMessage("scheduled");
+        for (String text : numbers(3)) {
+            schedule(session, topic, text);
+        }
+        expect(subscriber, numbers(3));
+
+        List<MessageConsumer> consumers = new ArrayList<>(List.of(subscriber));
+        for (String queue : full.reversed()) {
+            MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+            consumers.add(consumer);
+            expect(consumer, "first");
+            assertThat(
+                            List.of(
+                                    text(receive(consumer)),
+                                    text(receive(consumer)),
+                                    text(receive(consumer))))
+                    .containsExactlyInAnyOrder(numbers(3));
+        }
+        schedule(session, topic, "last");
+        for (MessageConsumer consumer : consumers) {
+            expect(consumer, "last");
+        }
+    }
+
+    private static void schedule(Session session, Topic topic, String text) throws JMSException {
+        Message scheduled = session.createTextMessage(text);
         scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
         session.createProducer(topic).send(scheduled);
-        expect(subscriber, "scheduled");
-        await().atMost(DEADLINE).until(() -> node.process().log().contains("[" + name + "]"));
     }
 
     @Test

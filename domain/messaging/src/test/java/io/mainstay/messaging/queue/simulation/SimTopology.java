@@ -193,6 +193,14 @@ final class SimTopology {
         return Objects.requireNonNull(delayed.get(group));
     }
 
+    /// Binds queues to a group's delayed exchange, and returns the exchange's internal queue.
+    QueueView bindDelayed(int group, String key, List<QueueView> queues) {
+        queues.forEach(
+                queue -> machines.assertApplied(bind(delayedExchange(group), queue.name(), key)));
+        view = machines.view();
+        return view.vhost(TopologyFixture.VHOST).exchange(delayedExchange(group)).delayQueue();
+    }
+
     /// Declares a queue as a JMS client would.
     QueueView declareJms(int group, String prefix) {
         String name = nameInGroup(group, prefix);

@@ -25,10 +25,12 @@ import java.util.random.RandomGenerator;
 ///
 /// - A transaction's message is in all its targets or in none, and in all if it succeeded.
 /// - Each input is acked by exactly one transaction whose message exists.
+/// - A delayed message to the same targets reaches each of them once.
 final class SimTransactionClients {
 
     private static final long MS = 1_000_000;
     private static final int WORKERS = 5;
+    private static final String ROUTING_KEY = "all";
 
     int succeeded;
     int failed;
@@ -39,6 +41,8 @@ final class SimTransactionClients {
     private final QueueWorkload workload;
     private final List<QueueView> sources;
     private final List<QueueView> targets;
+    private final QueueView delayQueue;
+    private final List<Long> delayed = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private final Set<Long> inputs = new TreeSet<>();
     private List<SimRemoteNode> nodes;
@@ -54,6 +58,7 @@ final class SimTransactionClients {
                         topology.queue(1, Kind.FAR),
                         topology.queue(2, Kind.SHORT),
                         topology.queue(3, Kind.FAR));
+        this.delayQueue = topology.bindDelayed(3, ROUTING_KEY, targets);
     }
 
     void start(List<SimRemoteNode> remoteNodes, RandomGenerator seeded) {
@@ -93,6 +98,15 @@ final class SimTransactionClients {
             }
         }
         require(remaining.isEmpty(), "not atomic: inputs %s have no output", remaining);
+        for (QueueView target : targets) {
+            delayed.forEach(
+                    id ->
+                            require(
+                                    workload.contents().contains(target.id(), id),
+                                    "queue %d missed delayed message %d",
+                                    target.id(),
+                                    id));
+        }
         return true;
     }
 
@@ -100,7 +114,7 @@ final class SimTransactionClients {
         workload.runAfter(random.nextLong(maxMs * MS), work);
     }
 
-    private SentMessage newMessage(List<QueueView> queues) {
+    private SentMessage newMessage(List<QueueView> queues, int delayMs) {
         Set<Long> ids = new TreeSet<>(queues.stream().map(QueueView::id).toList());
         SentMessage message =
                 new SentMessage(
@@ -108,9 +122,9 @@ final class SimTransactionClients {
                         20,
                         workload.newNumber(),
                         ids,
-                        "",
-                        "key",
-                        0,
+                        delayMs == 0 ? "" : delayQueue.name(),
+                        ROUTING_KEY,
+                        delayMs,
                         0,
                         null);
         workload.messageChecker().onSent(message, workload.now());
@@ -119,10 +133,16 @@ final class SimTransactionClients {
 
     private void publish(QueueSession session) {
         for (QueueView source : sources) {
-            SentMessage message = newMessage(List.of(source));
+            SentMessage message = newMessage(List.of(source), 0);
             inputs.add(message.id());
             pending++;
             session.publish(message, List.of(source), (_, _) -> pending--, 0);
+        }
+        if (random.nextInt(8) == 0) {
+            SentMessage message = newMessage(targets, 100);
+            delayed.add(message.id());
+            pending++;
+            session.publish(message, List.of(delayQueue), (_, _) -> pending--, 0);
         }
         session.flush();
         if (!workload.isHealed()) {
@@ -189,7 +209,7 @@ final class SimTransactionClients {
         }
 
         private void commit() {
-            SentMessage output = newMessage(targets);
+            SentMessage output = newMessage(targets, 0);
             attempts.add(new Attempt(output.id(), fetched));
             if (!workload.isHealed() && random.nextInt(5) == 0) {
                 tasksUntilStop = 1 + random.nextInt(10);
