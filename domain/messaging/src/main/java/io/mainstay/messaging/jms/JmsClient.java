@@ -1,6 +1,7 @@
 package io.mainstay.messaging.jms;
 
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.jms;
 
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTable;

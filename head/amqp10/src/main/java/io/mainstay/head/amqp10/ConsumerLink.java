@@ -12,6 +12,7 @@ import io.mainstay.head.amqp10.wire.StreamOffsetDecoder;
 import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
@@ -20,7 +21,6 @@ import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ConsumerArguments;
-import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
 

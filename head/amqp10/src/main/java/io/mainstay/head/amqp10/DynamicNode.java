@@ -2,9 +2,9 @@ package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.message.JmsNodeType;
 import io.mainstay.head.amqp10.message.NodeAddress;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.Secrets;
 

@@ -8,12 +8,12 @@ import io.mainstay.head.amqp10.message.MessageSections;
 import io.mainstay.head.amqp10.message.NodeAddress;
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientPublisher;
 import io.mainstay.messaging.client.DirectReplyRouter;
-import io.mainstay.messaging.jms.JmsDestination;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Released;

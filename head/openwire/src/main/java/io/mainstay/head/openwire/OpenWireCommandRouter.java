@@ -20,10 +20,10 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.Rollback;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
 import io.mainstay.head.openwire.wire.OpenWireRequest.SessionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Unsupported;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.jms.JmsClient;
-import io.mainstay.messaging.jms.JmsDestination;
 
 import java.util.HashSet;
 import java.util.Set;

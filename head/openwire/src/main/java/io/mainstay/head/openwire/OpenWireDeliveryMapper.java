@@ -5,7 +5,7 @@ import io.mainstay.head.openwire.wire.OpenWireMessage;
 import io.mainstay.head.openwire.wire.OpenWireMessageId;
 import io.mainstay.head.openwire.wire.OpenWireValues;
 import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.message.BodyType;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.FieldTable;

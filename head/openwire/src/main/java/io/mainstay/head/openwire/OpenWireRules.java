@@ -1,8 +1,8 @@
 package io.mainstay.head.openwire;
 
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.netty.buffer.ByteBufUtil;
 

@@ -8,12 +8,12 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.ProducerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.RejectedSend;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
 import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientPublisher;
 import io.mainstay.messaging.client.ClientTransaction;
-import io.mainstay.messaging.jms.JmsDestination;
 
 import org.jspecify.annotations.Nullable;
 

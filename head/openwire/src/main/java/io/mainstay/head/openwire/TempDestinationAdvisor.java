@@ -5,10 +5,10 @@ import io.mainstay.head.openwire.wire.OpenWireMessage;
 import io.mainstay.head.openwire.wire.OpenWireMessageId;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.DestinationInfo;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.jms.JmsDestination;
 
 import org.jspecify.annotations.Nullable;
 

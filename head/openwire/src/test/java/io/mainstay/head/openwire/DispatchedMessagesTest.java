@@ -7,7 +7,7 @@ import io.mainstay.head.openwire.wire.OpenWireMessage;
 import io.mainstay.head.openwire.wire.OpenWireMessageId;
 import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

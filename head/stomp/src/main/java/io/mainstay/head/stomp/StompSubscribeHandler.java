@@ -1,6 +1,7 @@
 package io.mainstay.head.stomp;
 
 import io.mainstay.head.stomp.StompDestination.Kind;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
@@ -12,7 +13,6 @@ import io.mainstay.messaging.client.ClientTopology;
 import io.mainstay.messaging.client.ClientTransaction;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.jms.JmsClient;
-import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
 

@@ -1,7 +1,7 @@
 package io.mainstay.head.amqp10.message;
 
 import io.mainstay.head.amqp10.wire.Capabilities;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 
 import org.apache.qpid.protonj2.types.Symbol;
 import org.jspecify.annotations.Nullable;

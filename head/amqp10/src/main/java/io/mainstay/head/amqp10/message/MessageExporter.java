@@ -6,7 +6,7 @@ import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.head.amqp10.wire.ValueWriter;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;

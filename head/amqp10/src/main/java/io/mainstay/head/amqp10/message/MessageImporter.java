@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.jms.JmsDestination;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties.Property;

@@ -3,8 +3,8 @@ package io.mainstay.head.amqp10.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientException;
-import io.mainstay.messaging.jms.JmsDestination;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.mainstay.head.openwire.wire;
 
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.DestinationInfo;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.openwire.wire;
 
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 
 import org.jspecify.annotations.Nullable;
 

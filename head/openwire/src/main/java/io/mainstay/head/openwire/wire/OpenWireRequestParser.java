@@ -27,7 +27,7 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.SessionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Shutdown;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Unsupported;
 import io.mainstay.head.openwire.wire.OpenWireRequest.WireFormatInfo;
-import io.mainstay.messaging.jms.JmsDestination;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.message.BodyType;
 import io.netty.buffer.ByteBuf;
 

@@ -1,4 +1,4 @@
-package io.mainstay.messaging.jms;
+package io.mainstay.messaging.api;
 
 import java.util.regex.Pattern;
 
@@ -49,7 +49,7 @@ public record JmsDestination(Kind kind, String name) {
     }
 
     /// Returns the routing key with ActiveMQ's wildcard `>` as AMQP's `#`.
-    String bindingKey() {
+    public String bindingKey() {
         return routingKey().replaceFirst("(^|\\.)>(\\..*)?$", "$1#");
     }
 
