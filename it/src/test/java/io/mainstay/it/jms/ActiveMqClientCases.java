@@ -45,6 +45,29 @@ abstract class ActiveMqClientCases extends JmsCases {
     }
 
     @Test
+    void selectorsSeeDestinationsAndDeliveryCounts() throws Exception {
+        Session session = session(Session.CLIENT_ACKNOWLEDGE);
+        for (var to : List.of(session.createTopic(name), session.createQueue(name))) {
+            MessageConsumer consumer =
+                    session.createConsumer(
+                            to,
+                            "JMSDestination = '%s' AND JMSReplyTo = '%s'".formatted(to, to)
+                                    + " AND JMSXDeliveryCount = 1 AND JMSRedelivered = FALSE");
+            send(session, to, "no reply");
+            Message request = session.createTextMessage("request");
+            request.setJMSReplyTo(to);
+            session.createProducer(to).send(request);
+            expect(consumer, "request");
+        }
+        session.close();
+        Session next = session();
+        expect(
+                next.createConsumer(
+                        next.createQueue(name), "JMSRedelivered = TRUE AND JMSXDeliveryCount = 2"),
+                "request");
+    }
+
+    @Test
     void compressedBodiesKeepTheirContent() throws Exception {
         checkBodies(session("useCompression=true", Session.AUTO_ACKNOWLEDGE));
     }

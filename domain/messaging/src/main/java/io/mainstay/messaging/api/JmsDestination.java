@@ -1,5 +1,8 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.messaging.message.FieldTable;
+
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// A JMS destination, and the exchange and routing key that stand for it.
@@ -74,6 +77,28 @@ public record JmsDestination(Kind kind, String name) {
                                 && routingKey.startsWith(TEMP_TOPIC_PREFIX))
                 ? ofQueue(routingKey)
                 : new JmsDestination(Kind.TOPIC, routingKey);
+    }
+
+    /// Returns the destination of a dead letter before it was dead-lettered, or else this one.
+    public JmsDestination original(FieldTable headers) {
+        return headers.get("x-death") instanceof List<?> deaths
+                        && !deaths.isEmpty()
+                        && deaths.getFirst() instanceof FieldTable death
+                        && death.get("exchange") instanceof String exchange
+                        && death.get("routing-keys") instanceof List<?> keys
+                        && !keys.isEmpty()
+                ? ofRoute(exchange, keys.getFirst().toString())
+                : this;
+    }
+
+    /// Returns the name with ActiveMQ's prefix, as selectors see it.
+    String qualifiedName() {
+        return switch (kind) {
+            case QUEUE -> "queue://" + name;
+            case TOPIC -> "topic://" + name;
+            case TEMP_QUEUE -> "temp-queue://" + name;
+            case TEMP_TOPIC -> "temp-topic://" + name;
+        };
     }
 
     /// Returns the destination that a queue stands for.

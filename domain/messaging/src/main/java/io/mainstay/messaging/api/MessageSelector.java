@@ -3,6 +3,9 @@ package io.mainstay.messaging.api;
 import io.mainstay.common.selector.Selector;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.StoredMessage;
+
+import java.util.function.Supplier;
 
 /// A JMS message selector, for a consumer or a binding. Immutable.
 public final class MessageSelector {
@@ -26,8 +29,29 @@ public final class MessageSelector {
         return new MessageSelector(Selector.parseJms(text));
     }
 
-    public boolean matches(MessageProperties message) {
-        return selector.matches(name -> MessageHeaders.selectorValue(message, name));
+    /// @param redeliveries see [Delivery#redeliveries]
+    public boolean matches(StoredMessage message, int redeliveries) {
+        return matches(
+                message.decodeProperties(),
+                () -> JmsDestination.ofRoute(message.exchange(), message.routingKey()),
+                redeliveries);
+    }
+
+    public boolean matches(
+            MessageProperties message, Supplier<JmsDestination> sentTo, int redeliveries) {
+        return selector.matches(
+                name ->
+                        switch (name) {
+                            case "JMSXDeliveryCount" -> redeliveries + 1;
+                            case "JMSRedelivered" -> redeliveries > 0;
+                            case "JMSDestination" ->
+                                    sentTo.get().original(message.headers()).qualifiedName();
+                            case "JMSReplyTo" ->
+                                    message.replyTo() instanceof String replyTo
+                                            ? JmsDestination.ofReplyTo(replyTo).qualifiedName()
+                                            : null;
+                            default -> MessageHeaders.selectorValue(message, name);
+                        });
     }
 
     /// Returns the number of conditions, to which the cost of [#matches] is proportional.

@@ -198,7 +198,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         while (!readAhead.isEmpty() && hasPrefetchCapacity()) {
             Entry record = readAhead.getFirst();
             StoredMessage message = TopicRecordMapper.toMessage(source.stream().name(), record);
-            if (selector != null && !selector.matches(message.decodeProperties())) {
+            if (selector != null && !selector.matches(message, 0)) {
                 readAhead.removeFirst();
                 continue;
             }

@@ -16,7 +16,6 @@ import io.mainstay.messaging.message.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -61,7 +60,7 @@ final class OpenWireDeliveryMapper {
         JmsDestination sentTo = JmsDestination.ofRoute(stored.exchange(), stored.routingKey());
         JmsDestination destination =
                 subscribed.isTopic() && sentTo.isTopic() && isUsable(sentTo) ? sentTo : subscribed;
-        JmsDestination original = originalDestination(headers, sentTo);
+        JmsDestination original = sentTo.original(headers);
         JmsDestination replyTo =
                 JmsDestination.ofReplyTo(Objects.requireNonNullElse(properties.replyTo(), ""));
         return new OpenWireMessage(
@@ -83,7 +82,7 @@ final class OpenWireDeliveryMapper {
                 content,
                 applicationProperties(headers),
                 false,
-                Math.max(delivery.returns(), delivery.redelivered() ? 1 : 0),
+                delivery.redeliveries(),
                 properties.userId());
     }
 
@@ -92,17 +91,6 @@ final class OpenWireDeliveryMapper {
     static boolean isUsable(JmsDestination destination) {
         String name = destination.name();
         return !name.trim().isEmpty() && name.indexOf('?') < 0 && name.indexOf(',') < 0;
-    }
-
-    private static JmsDestination originalDestination(FieldTable headers, JmsDestination sentTo) {
-        return headers.get("x-death") instanceof List<?> deaths
-                        && !deaths.isEmpty()
-                        && deaths.getFirst() instanceof FieldTable death
-                        && death.get("exchange") instanceof String exchange
-                        && death.get("routing-keys") instanceof List<?> keys
-                        && !keys.isEmpty()
-                ? JmsDestination.ofRoute(exchange, keys.getFirst().toString())
-                : sentTo;
     }
 
     private static byte @Nullable [] applicationProperties(FieldTable headers) {

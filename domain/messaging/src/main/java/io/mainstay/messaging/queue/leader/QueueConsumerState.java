@@ -71,8 +71,8 @@ final class QueueConsumerState extends DeliveryOwner {
         return selector != null;
     }
 
-    boolean matches(StoredMessage message) {
-        return selector == null || selector.matches(message.decodeProperties());
+    boolean matches(StoredMessage message, int redeliveries) {
+        return selector == null || selector.matches(message, redeliveries);
     }
 
     /// Estimates the work of [#matches]: 1, plus 1 per KiB that the selector may read.

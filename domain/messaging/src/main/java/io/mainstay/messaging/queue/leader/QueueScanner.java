@@ -208,7 +208,8 @@ final class QueueScanner {
                         consumer.spec.options().grouped()
                                 ? MessageGroups.keyOf(message)
                                 : MessageGroups.NO_GROUP;
-                if (consumer.matches(message) && !groups.skipIfForeign(group, sequence, consumer)) {
+                if (matches(consumer, messages, sequence, message)
+                        && !groups.skipIfForeign(group, sequence, consumer)) {
                     return deliverOne(consumer, messages, sequence, message, group);
                 }
             }
@@ -270,7 +271,7 @@ final class QueueScanner {
                     return;
                 }
                 budget -= browser.scanCost(message);
-                if (browser.matches(message)) {
+                if (matches(browser, messages, sequence, message)) {
                     if (!browser.tryAcquire(message.bodyBytes())) {
                         return;
                     }
@@ -286,6 +287,16 @@ final class QueueScanner {
     private boolean isDeliverable(ReadyMessages messages, long sequence) {
         return !readAhead.isUnreadable(sequence)
                 && !(messages.wasOffered(sequence) && expiry.isExpired(queue.entry(sequence)));
+    }
+
+    private boolean matches(
+            QueueConsumerState consumer,
+            ReadyMessages messages,
+            long sequence,
+            StoredMessage message) {
+        return !consumer.hasSelector()
+                || consumer.matches(
+                        message, toDelivery(messages, sequence, message).redeliveries());
     }
 
     private Delivery toDelivery(ReadyMessages messages, long sequence, StoredMessage message) {

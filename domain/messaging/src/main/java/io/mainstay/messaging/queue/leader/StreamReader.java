@@ -58,7 +58,7 @@ final class StreamReader {
             }
             if (message != null && consumer.hasSelector()) {
                 skipBudget -= consumer.scanCost(message);
-                if (!consumer.matches(message)) {
+                if (!consumer.matches(message, 0)) {
                     readAhead.advance(next++);
                     continue;
                 }

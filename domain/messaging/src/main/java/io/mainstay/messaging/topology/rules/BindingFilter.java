@@ -1,6 +1,7 @@
 package io.mainstay.messaging.topology.rules;
 
 import io.mainstay.common.Result;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.MessageSelector;
 import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.RoutedMessage;
@@ -60,7 +61,7 @@ public record BindingFilter(@Nullable MessageSelector selector, @Nullable String
         };
     }
 
-    public boolean matches(Supplier<FieldTable> message) {
+    public boolean matches(Supplier<FieldTable> message, String exchange, String routingKey) {
         if (excludedOrigin != null
                 && excludedOrigin.equals(message.get().get(MessageSelector.ORIGIN_HEADER))) {
             return false;
@@ -69,6 +70,8 @@ public record BindingFilter(@Nullable MessageSelector selector, @Nullable String
                 || selector.matches(
                         message instanceof RoutedMessage routed
                                 ? routed.decodedProperties()
-                                : MessageProperties.NONE.withHeaders(message.get()));
+                                : MessageProperties.NONE.withHeaders(message.get()),
+                        () -> JmsDestination.ofRoute(exchange, routingKey),
+                        0);
     }
 }

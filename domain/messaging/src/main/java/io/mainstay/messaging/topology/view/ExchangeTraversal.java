@@ -38,6 +38,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
     private @Nullable Set<String> seenExchanges;
 
     private boolean matched;
+    private List<String> keys = List.of();
     private Supplier<FieldTable> message = () -> FieldTable.EMPTY;
 
     ExchangeTraversal(
@@ -55,6 +56,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
 
     void traverse(List<String> routingKeys, Supplier<FieldTable> headers) {
         message = headers;
+        keys = routingKeys;
         toVisit.add(start);
         for (int i = 0; i < toVisit.size(); i++) {
             RoutedExchange exchange = toVisit.get(i);
@@ -80,7 +82,7 @@ final class ExchangeTraversal implements BindingTargetCollector {
             case ToQueue(QueueView queue) -> addQueue(queue);
             case ToExchange(String name) -> addExchange(name);
             case BindingTarget.Filtered filtered -> {
-                if (filtered.filter().matches(message)) {
+                if (filtered.filter().matches(message, start.view().name(), keys.getFirst())) {
                     add(filtered.destination());
                 }
             }
