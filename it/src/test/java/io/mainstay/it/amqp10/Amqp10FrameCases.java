@@ -130,6 +130,13 @@ abstract class Amqp10FrameCases {
     }
 
     @Test
+    void queuePrefixNamesTheQueue() throws Exception {
+        attachSender(3, new Target().setAddress("queue://" + queue));
+        send(3, "prefixed");
+        assertDrains("prefixed");
+    }
+
+    @Test
     void oneDispositionSettlesARange() throws Exception {
         for (int i = 0; i < 4; i++) {
             send(PUBLISHER, i);

@@ -70,6 +70,42 @@ abstract class QpidJmsCases extends JmsCases {
     }
 
     @Test
+    void topicPrefixOverridesTheCapability() throws Exception {
+        Session session = session();
+        Queue prefixed = session.createQueue("topic://" + name);
+        MessageConsumer one = session.createConsumer(prefixed);
+        MessageConsumer two = session.createConsumer(session.createTopic(name));
+        send(session, prefixed, "link");
+        session.createProducer(null).send(prefixed, session.createTextMessage("to"));
+        for (MessageConsumer consumer : List.of(one, two)) {
+            expect(consumer, "link");
+            expect(consumer, "to");
+        }
+    }
+
+    @Test
+    void queueWithAPrefixInItsNameIsReachable() throws Exception {
+        Session session = session();
+        send(session, session.createQueue("queue://topic://" + name), "kept");
+        expect(
+                session.createConsumer(session.createQueue("/queues/topic%3A%2F%2F" + name)),
+                "kept");
+    }
+
+    @Test
+    void durableSubscriptionWithAPrefixInItsTopicKeepsItsMessages() throws Exception {
+        Session session = session(connect(factory(), name));
+        Topic literal = session.createTopic("topic://topic://" + name);
+        session.createDurableConsumer(literal, name).close();
+        send(session, literal, "old");
+        Topic topic = session.createTopic("topic://" + name);
+        MessageConsumer consumer = session.createDurableConsumer(topic, name);
+        send(session, topic, "new");
+        expect(consumer, "old");
+        expect(consumer, "new");
+    }
+
+    @Test
     void delayedMessageArrivesAfterItsDeliveryTime() throws Exception {
         Session session = session();
         Queue queue = session.createQueue(name);

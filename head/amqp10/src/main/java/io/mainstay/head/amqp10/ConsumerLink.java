@@ -10,6 +10,7 @@ import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.Capabilities;
 import io.mainstay.head.amqp10.wire.StreamOffsetDecoder;
 import io.mainstay.head.amqp10.wire.TransferPayload;
+import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.JmsDestination;
@@ -21,6 +22,7 @@ import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ConsumerArguments;
+import io.mainstay.messaging.jms.JmsClient;
 import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -151,7 +153,11 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                     case NodeAddress.Jms(JmsDestination destination) -> {
                         JmsSubscription wanted = toSubscription(request, destination, filters);
                         subscription = destination.isTopic() ? wanted : null;
-                        yield connection.jms().subscribe(wanted);
+                        yield destination.isTopic()
+                                        && wanted.durable()
+                                        && !destination.name().equals(source.getAddress())
+                                ? subscribePrefixed(request, wanted, filters)
+                                : connection.jms().subscribe(wanted);
                     }
                 };
         await(
@@ -169,6 +175,44 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                             toArguments(request, filters),
                             () -> acceptSource(source));
                 });
+    }
+
+    /// Subscribes durably to `topic://NAME`. Version 0.3 took the prefix for a part of the name. Such
+    /// a subscription gets a second binding, because a new definition would delete its messages.
+    private CompletableFuture<QueueView> subscribePrefixed(
+            Attach request, JmsSubscription wanted, SourceFilters filters) throws ClientException {
+        JmsDestination literal = JmsNodeType.TOPIC.destination(request.getSource().getAddress());
+        JmsSubscription old = toSubscription(request, literal, filters);
+        JmsClient jms = connection.jms();
+        return jms.findDurable(subscriptionName(request), wanted.global())
+                .thenCompose(
+                        found ->
+                                found.isPresent() && found.get().destination().equals(literal)
+                                        ? jms.subscribe(old).thenCompose(this::bindWithoutPrefix)
+                                        : jms.subscribe(wanted));
+    }
+
+    private CompletableFuture<QueueView> bindWithoutPrefix(QueueView durable) {
+        try {
+            for (BindingView binding :
+                    connection.client().vhost().bindingsTo(durable.name(), false)) {
+                if (binding.routingKey().startsWith(NodeAddress.TOPIC_PREFIX)) {
+                    String key = binding.routingKey().substring(NodeAddress.TOPIC_PREFIX.length());
+                    return connection
+                            .client()
+                            .topology()
+                            .bind(
+                                    durable.name(),
+                                    binding.source(),
+                                    key.equals(">") ? "#" : key,
+                                    binding.arguments())
+                            .thenApply(_ -> durable);
+                }
+            }
+            return completedFuture(durable);
+        } catch (ClientException vhostDeleted) {
+            return CompletableFuture.failedFuture(vhostDeleted);
+        }
     }
 
     private static JmsSubscription toSubscription(

@@ -242,7 +242,9 @@ public final class MessageExporter {
 
     private void exportAddresses() {
         String replyTo = stored.replyTo();
-        if (differs(MessageImporter.replyTo(published), replyTo)) {
+        // Version 0.3 stored a prefix such as queue:// as part of the name.
+        boolean isVerbatim = Objects.equals(replyTo, published.properties.getReplyTo());
+        if (!isVerbatim && differs(MessageImporter.replyTo(published), replyTo)) {
             published.properties.setReplyTo(
                     replyTo == null
                                     || replyTo.isEmpty()
@@ -267,7 +269,7 @@ public final class MessageExporter {
             return NodeAddress.format(destination.exchange(), destination.routingKey());
         }
         addedAnnotations.put(typeAnnotation, JmsNodeType.annotationOf(destination));
-        return destination.routingKey();
+        return NodeAddress.formatJms(destination);
     }
 
     /// Compares a field, and notes that the properties must be encoded anew if it has changed.

@@ -18,6 +18,10 @@ public sealed interface NodeAddress {
     String QUEUES = "/queues/";
     String EXCHANGES = "/exchanges/";
 
+    // ActiveMQ's prefixes, which override a capability or an annotation.
+    String QUEUE_PREFIX = "queue://";
+    String TOPIC_PREFIX = "topic://";
+
     String exchange();
 
     String routingKey();
@@ -38,7 +42,7 @@ public sealed interface NodeAddress {
     /// `/exchanges/NAME` or `/exchanges/NAME/KEY`.
     record Exchange(String exchange, String routingKey) implements NodeAddress {}
 
-    /// A plain name, which follows the conventions of JMS.
+    /// A plain name, `queue://NAME` or `topic://NAME`, which follows the conventions of JMS.
     record Jms(JmsDestination destination) implements NodeAddress {
         @Override
         public String exchange() {
@@ -53,6 +57,16 @@ public sealed interface NodeAddress {
 
     /// @param type the type of a plain name; a queue if `null`
     static NodeAddress parse(String text, @Nullable JmsNodeType type) throws ClientException {
+        if (hasPrefix(text, QUEUE_PREFIX)) {
+            return new Jms(
+                    JmsNodeType.QUEUE.destination(
+                            checkLength(text.substring(QUEUE_PREFIX.length()))));
+        }
+        if (hasPrefix(text, TOPIC_PREFIX)) {
+            return new Jms(
+                    JmsNodeType.TOPIC.destination(
+                            checkLength(text.substring(TOPIC_PREFIX.length()))));
+        }
         if (!text.isEmpty() && !text.startsWith("/")) {
             return new Jms(
                     Objects.requireNonNullElse(type, JmsNodeType.QUEUE)
@@ -66,8 +80,21 @@ public sealed interface NodeAddress {
             return new Exchange(decode(parts[2]), parts.length == 4 ? decode(parts[3]) : "");
         }
         throw Amqp10Exception.invalidField(
-                "Invalid address '%s' (allowed: /queues/QUEUE, /exchanges/EXCHANGE, /exchanges/EXCHANGE/KEY, or a name without a leading slash)"
+                "Invalid address '%s' (allowed: /queues/QUEUE, /exchanges/EXCHANGE, /exchanges/EXCHANGE/KEY, queue://QUEUE, topic://TOPIC, or a name without a leading slash)"
                         .formatted(text));
+    }
+
+    private static boolean hasPrefix(String text, String prefix) {
+        return text.startsWith(prefix) && text.length() > prefix.length();
+    }
+
+    /// Returns the address for a JMS client. A name that begins with a prefix gets another one.
+    static String formatJms(JmsDestination destination) {
+        String name = destination.routingKey();
+        if (hasPrefix(name, QUEUE_PREFIX) || hasPrefix(name, TOPIC_PREFIX)) {
+            return (destination.isTopic() ? TOPIC_PREFIX : QUEUE_PREFIX) + name;
+        }
+        return name;
     }
 
     /// Returns RabbitMQ's address for a route.

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
+
 /// Tests the addresses of links and messages.
 class NodeAddressTest {
 
@@ -19,6 +21,15 @@ class NodeAddressTest {
                 .isEqualTo(new NodeAddress.Queue(name));
         assertThat(NodeAddress.parse(NodeAddress.format(name, name), null))
                 .isEqualTo(new NodeAddress.Exchange(name, name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "queue://a", "topic://a", "topic://"})
+    void jmsNameSurvivesFormattingAndParsing(String name) throws Exception {
+        for (JmsNodeType type : List.of(JmsNodeType.QUEUE, JmsNodeType.TOPIC)) {
+            assertThat(NodeAddress.parse(NodeAddress.formatJms(type.destination(name)), type))
+                    .isEqualTo(new NodeAddress.Jms(type.destination(name)));
+        }
     }
 
     @Test
