@@ -121,6 +121,31 @@ abstract class QpidJmsCases extends JmsCases {
     }
 
     @Test
+    void failingMessageInAQueueOfAnotherProtocolIsDeadLettered() throws Exception {
+        var amqp = new com.rabbitmq.client.ConnectionFactory();
+        amqp.setHost("127.0.0.1");
+        amqp.setPort(port());
+        try (var connection = amqp.newConnection()) {
+            connection.createChannel().queueDeclare(name, true, false, false, null);
+        }
+        Session session =
+                session(
+                        connect(factory("&jms.redeliveryPolicy.maxRedeliveries=0"), null),
+                        Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue(name);
+        send(session(), queue, name, "next");
+        MessageConsumer consumer = session.createConsumer(queue);
+        expect(consumer, name);
+        session.rollback();
+        expect(consumer, "next");
+        expect(
+                session()
+                        .createConsumer(
+                                session.createQueue("ActiveMQ.DLQ"), "text = '" + name + "'"),
+                name);
+    }
+
+    @Test
     void rollbacksAreCountedUntilTheMessageIsDeadLettered() throws Exception {
         Session session =
                 session(

@@ -61,6 +61,7 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
     private final long maxMessageBytes;
     private boolean presettled;
     private boolean isJms;
+    private Settlement rejection = Settlement.REJECT;
 
     /// Set for a topic.
     private @Nullable JmsSubscription subscription;
@@ -384,6 +385,16 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
         return Check.present(consumer, "the link has no consumer");
     }
 
+    /// Lets a JMS consumer's next rejections reach `ActiveMQ.DLQ`, whichever protocol created the queue.
+    CompletableFuture<Void> prepareReject() {
+        return isJms
+                ? connection
+                        .jms()
+                        .prepareReject(consumer().queue())
+                        .thenAccept(prepared -> rejection = prepared)
+                : completedFuture(null);
+    }
+
     void settle(long deliveryTag, @Nullable Object outcome) {
         consumer().settle(deliveryTag, false, toSettlement(outcome));
     }
@@ -395,8 +406,8 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
         }
         return switch (outcome) {
             case Accepted _ -> Settlement.ACK;
-            case Rejected _ -> Settlement.REJECT;
-            case Modified modified when modified.isUndeliverableHere() -> Settlement.REJECT;
+            case Rejected _ -> rejection;
+            case Modified modified when modified.isUndeliverableHere() -> rejection;
             case Modified modified when !modified.isDeliveryFailed() -> Settlement.RETURN;
             case Released _ -> isJms ? Settlement.RELEASE : Settlement.RETURN;
             case null, default -> Settlement.REQUEUE;

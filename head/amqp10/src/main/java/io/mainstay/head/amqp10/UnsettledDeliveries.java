@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /// Numbers a session's deliveries, and translates the client's dispositions to settlements. The domain limits the number of unsettled deliveries.
 final class UnsettledDeliveries {
@@ -84,6 +85,25 @@ final class UnsettledDeliveries {
             throw Amqp10Exception.invalidField(
                     "A disposition's last delivery id precedes its first");
         }
+        if (outcome instanceof Rejected
+                || (outcome instanceof Modified modified && modified.isUndeliverableHere())) {
+            CompletableFuture<?>[] prepared =
+                    byId.subMap(first, first + count).values().stream()
+                            .map(Unsettled::link)
+                            .distinct()
+                            .map(ConsumerLink::prepareReject)
+                            .toArray(CompletableFuture<?>[]::new);
+            session.connection.await(
+                    CompletableFuture.allOf(prepared),
+                    _ -> apply(disposition, outcome, first, count));
+        } else {
+            apply(disposition, outcome, first, count);
+        }
+    }
+
+    private void apply(Disposition disposition, @Nullable Object outcome, long first, long count)
+            throws ClientException {
+        DeliveryState state = disposition.getState();
         Map<Long, Unsettled> range = byId.subMap(first, first + count);
         List<Unsettled> deliveries = new ArrayList<>(range.values());
         if (outcome instanceof Modified modified
