@@ -20,7 +20,12 @@ public final class StompWireClient extends WireClient {
         StompMetrics metrics = new StompMetrics(MemoryTree.ofJvm(0));
         return new StompConnection(
                 new StompSharedState(
-                        listener, services.get(TopicFanout.class), metrics, List.of(), "test"),
+                        listener,
+                        services.get(TopicFanout.class),
+                        metrics,
+                        List.of(),
+                        false,
+                        "test"),
                 false);
     }
 

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelPipeline;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -29,11 +30,16 @@ final class StompConnection extends MessagingSocket {
     final StompSharedState head;
     final StompReceiptQueue receipts = new StompReceiptQueue(this);
     final TopicBacklog backlog = new TopicBacklog(this);
+
+    /// `null` in the RabbitMQ dialect.
+    final @Nullable ActiveMqAckHandler activeMqAcks;
+
     private final boolean webSocket;
     private final StompFrameDecoder decoder;
     private final Map<String, ClientTransaction> transactions = new HashMap<>();
     private StompVersion version = StompVersion.V1_0;
     private @Nullable StompSubscribeHandler subscriptions;
+    private long sendCount;
 
     /// The `receipt` header of the frame that an error belongs to.
     private @Nullable String currentReceipt;
@@ -41,6 +47,7 @@ final class StompConnection extends MessagingSocket {
     StompConnection(StompSharedState head, boolean webSocket) {
         super(head.listener());
         this.head = head;
+        this.activeMqAcks = head.isActiveMq() ? new ActiveMqAckHandler(this) : null;
         this.webSocket = webSocket;
         this.decoder = new StompFrameDecoder(head.listener().messageMaxBytes());
     }
@@ -78,18 +85,68 @@ final class StompConnection extends MessagingSocket {
         String receipt = frame.id("receipt");
         currentReceipt = receipt;
         switch (frame.command()) {
-            case "SEND" -> {
-                StompSendHandler handler = new StompSendHandler(this, frame, transactionOf(frame));
-                await(
-                        handler.prepare(),
-                        _ -> {
-                            handler.publish();
-                            onHandled();
-                        });
-            }
+            case "SEND" -> onSend(frame);
             case "DISCONNECT" -> close(receipts.add(receipt));
             default -> await(handle(frame), _ -> onHandled());
         }
+    }
+
+    static CompletableFuture<?> allOf(List<CompletableFuture<?>> futures) {
+        return futures.size() == 1
+                ? futures.getFirst()
+                : CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0]));
+    }
+
+    List<StompDestination> destinationsOf(StompFrame frame) throws ClientException {
+        String text = frame.requireId("destination");
+        return head.isActiveMq()
+                ? ActiveMqDestinations.parse(text, !isPublish(frame))
+                : List.of(StompDestination.parse(text));
+    }
+
+    private void onSend(StompFrame frame) throws ClientException {
+        ClientTransaction transaction = transactionOf(frame);
+        List<StompDestination> destinations = destinationsOf(frame);
+        if (head.isActiveMq()) {
+            sendCount++;
+            ActiveMqHeaders.prepareSend(frame, "ID:" + client().id() + ":" + sendCount);
+        }
+        if (transaction == null && destinations.size() > 1) {
+            // All destinations get the message, or none does.
+            ClientTransaction implicit = client().begin();
+            publish(
+                    frame,
+                    destinations,
+                    implicit,
+                    () -> await(implicit.commit(), _ -> onHandled()));
+        } else {
+            publish(frame, destinations, transaction, this::onHandled);
+        }
+    }
+
+    /// Publishes to one destination after the other, so that they share a temporary reply queue.
+    private void publish(
+            StompFrame frame,
+            List<StompDestination> destinations,
+            @Nullable ClientTransaction transaction,
+            Runnable then)
+            throws ClientException {
+        StompSendHandler handler =
+                new StompSendHandler(this, frame, destinations.getFirst(), transaction);
+        await(
+                handler.prepare(),
+                _ -> {
+                    handler.publish();
+                    if (destinations.size() == 1) {
+                        then.run();
+                    } else {
+                        publish(
+                                frame,
+                                destinations.subList(1, destinations.size()),
+                                transaction,
+                                then);
+                    }
+                });
     }
 
     private CompletableFuture<?> handle(StompFrame frame) throws ClientException {
@@ -101,22 +158,36 @@ final class StompConnection extends MessagingSocket {
                 return subscriptions().unsubscribe(frame);
             }
             case "COMMIT" -> {
-                return endTransaction(frame).commit();
+                ClientTransaction transaction = endTransaction(frame);
+                if (activeMqAcks != null) {
+                    activeMqAcks.onCommit(transaction);
+                }
+                return transaction.commit();
             }
-            case "ACK" -> subscriptions().settle(frame, Settlement.ACK, transactionOf(frame));
-            case "NACK" ->
-                    subscriptions()
-                            .settle(
-                                    frame,
-                                    frame.flag("requeue", true)
-                                            ? Settlement.REQUEUE
-                                            : Settlement.REJECT,
-                                    transactionOf(frame));
+            case "ACK", "NACK" -> {
+                if (activeMqAcks != null) {
+                    return activeMqAcks.handle(frame, transactionOf(frame));
+                }
+                subscriptions().settle(frame, settlementOf(frame), transactionOf(frame));
+            }
             case "BEGIN" -> begin(frame.requireId("transaction"));
-            case "ABORT" -> endTransaction(frame).rollback();
+            case "ABORT" -> {
+                ClientTransaction transaction = endTransaction(frame);
+                transaction.rollback();
+                if (activeMqAcks != null) {
+                    activeMqAcks.onAborted(transaction);
+                }
+            }
             default -> throw StompErrors.invalid("the client is already connected");
         }
         return DONE;
+    }
+
+    private static Settlement settlementOf(StompFrame frame) throws ClientException {
+        if (frame.command().equals("ACK")) {
+            return Settlement.ACK;
+        }
+        return frame.flag("requeue", true) ? Settlement.REQUEUE : Settlement.REJECT;
     }
 
     private void onHandled() {

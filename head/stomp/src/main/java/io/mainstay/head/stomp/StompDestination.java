@@ -57,6 +57,11 @@ record StompDestination(Kind kind, String exchange, String key, boolean hasSlash
                     "a composite destination, destination option or advisory topic ('%s')"
                             .formatted(text));
         }
+        return of(kind, text);
+    }
+
+    /// @param text begins with the prefix of `kind`
+    static StompDestination of(Kind kind, String text) {
         String key = text.substring(kind.prefix.length());
         String exchange = kind == Kind.TOPIC ? TopicFanout.EXCHANGE : "";
         if (kind == Kind.EXCHANGE) {

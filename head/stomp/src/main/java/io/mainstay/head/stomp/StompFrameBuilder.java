@@ -53,6 +53,17 @@ final class StompFrameBuilder {
         return header("content-length", bytes.remaining());
     }
 
+    /// Omits `content-length`, by which ActiveMQ's clients recognize text, unless the body has a NUL.
+    StompFrameBuilder textBody(ByteBuffer bytes) {
+        for (int i = bytes.position(); i < bytes.limit(); i++) {
+            if (bytes.get(i) == 0) {
+                return body(bytes);
+            }
+        }
+        body = bytes;
+        return this;
+    }
+
     /// The frame ends with a line break, as RabbitMQ's and ActiveMQ's do.
     ByteBuf encode(ByteBufAllocator allocator) {
         byte[] text = head.append('\n').toString().getBytes(UTF_8);

@@ -24,6 +24,12 @@ public final class StompHeadFactory extends MessagingHeadFactory {
                     "stomp.host-names",
                     "localhost",
                     "Values of the host header of CONNECT that name this server and not a virtual host. Like an IP address, they select the virtual host of the user's home namespace.");
+    private static final Setting DIALECT =
+            Setting.choice(
+                    "stomp.dialect",
+                    "rabbitmq",
+                    List.of("rabbitmq", "activemq"),
+                    "The broker whose behaviour STOMP clients get where the two conflict, such as for NACK, message ids, and commas and wildcards in destinations. Use the same value on all nodes.");
 
     @Override
     public List<HeadPort> ports() {
@@ -32,7 +38,7 @@ public final class StompHeadFactory extends MessagingHeadFactory {
 
     @Override
     public List<Setting> settings() {
-        return List.of(HOST_NAMES, ORIGINS);
+        return List.of(DIALECT, HOST_NAMES, ORIGINS);
     }
 
     @Override
@@ -44,6 +50,7 @@ public final class StompHeadFactory extends MessagingHeadFactory {
                         context.services().get(TopicFanout.class),
                         new StompMetrics(context.platform().memory()),
                         context.settings().list(HOST_NAMES.key()),
+                        context.settings().text(DIALECT.key()).equals("activemq"),
                         "Mainstay/" + context.node().version());
         WebSocketEndpoint web =
                 new WebSocketEndpoint(

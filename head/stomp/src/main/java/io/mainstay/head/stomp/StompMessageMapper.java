@@ -65,7 +65,11 @@ final class StompMessageMapper {
     /// @param replyTo replaces the frame's header
     /// @param origin see [MessageHeaders#ORIGIN]
     static MessageProperties toProperties(
-            StompFrame frame, @Nullable String replyTo, @Nullable String origin, Clock clock)
+            StompFrame frame,
+            @Nullable String replyTo,
+            @Nullable String origin,
+            Clock clock,
+            boolean isActiveMq)
             throws ClientException {
         try {
             MessagePropertiesBuilder builder =
@@ -88,6 +92,11 @@ final class StompMessageMapper {
                 long ttlMs = Math.max(0, atMs - clock.wallMs());
                 builder.header(MessageHeaders.EXPIRATION, atMs + delayMs(frame))
                         .text(Property.EXPIRATION, Long.toString(ttlMs));
+            }
+            if (isActiveMq) {
+                return builder.timestampMs(
+                                frame.number("timestamp", 0, Long.MAX_VALUE, clock.wallMs()))
+                        .build();
             }
             MessageProperties properties = builder.build();
             return frame.has("timestamp")
@@ -157,7 +166,8 @@ final class StompMessageMapper {
     }
 
     /// Adds the headers of a message to a MESSAGE frame. Tables, lists and bytes have no text form, and are left out.
-    static void addHeaders(MessageProperties properties, StompFrameBuilder frame) {
+    static void addHeaders(
+            MessageProperties properties, StompFrameBuilder frame, boolean isActiveMq) {
         Map<String, @Nullable Object> headers = new LinkedHashMap<>();
         TEXT_PROPERTIES.forEach((name, property) -> headers.put(name, properties.text(property)));
         headers.put(
@@ -187,6 +197,9 @@ final class StompMessageMapper {
                                 headers.putIfAbsent(name, scalar(value));
                             }
                         });
+        if (isActiveMq) {
+            ActiveMqHeaders.addJmsHeaders(properties, headers);
+        }
         headers.forEach(frame::header);
         frame.header("persistent", properties.persistent() ? "true" : null);
         frame.header(
@@ -195,12 +208,17 @@ final class StompMessageMapper {
                         ? properties.messageId()
                         : MessageHeaders.messageId(properties));
         if (properties.replyTo() instanceof String replyTo) {
-            frame.header(
-                    "reply-to",
-                    StompDestination.Kind.of(replyTo) == null
-                            ? StompDestination.Kind.REPLY_QUEUE.prefix + replyTo
-                            : replyTo);
+            frame.header("reply-to", replyDestination(replyTo, isActiveMq));
         }
+    }
+
+    private static String replyDestination(String replyTo, boolean isActiveMq) {
+        if (StompDestination.Kind.of(replyTo) != null) {
+            return replyTo;
+        }
+        return isActiveMq
+                ? ActiveMqHeaders.replyTo(replyTo)
+                : StompDestination.Kind.REPLY_QUEUE.prefix + replyTo;
     }
 
     private static @Nullable Object scalar(Object value) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.stomp;
 
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientException;
@@ -72,8 +73,9 @@ record StompQueueSpec(
     }
 
     /// Returns the queue of a `/queue/` destination, which is declared if necessary.
-    static CompletableFuture<QueueView> resolve(BrokerClient client, String name, StompFrame frame)
-            throws ClientException {
+    static CompletableFuture<QueueView> resolve(
+            StompConnection connection, String name, StompFrame frame) throws ClientException {
+        BrokerClient client = connection.client();
         StompQueueSpec spec = of(frame, false);
         if (client.vhost().queue(name) instanceof QueueView existing && spec.isMetBy(existing)) {
             return CompletableFuture.completedFuture(existing);
@@ -84,6 +86,13 @@ record StompQueueSpec(
                 frame.has("simpOrigDestination")
                         && name.contains("-user")
                         && spec.arguments.get(EXPIRES) == null;
+        if (connection.head.isActiveMq() && !spec.isExplicit && !expires) {
+            return connection
+                    .subscriptions()
+                    .jms()
+                    .prepare(JmsDestination.ofQueue(name))
+                    .thenCompose(_ -> client.topology().queue(name));
+        }
         FieldTable arguments =
                 expires ? spec.arguments.with(EXPIRES, USER_QUEUE_EXPIRY_MS) : spec.arguments;
         return spec.isExplicit

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Handles one SEND: creates the queues that it needs, and then publishes or buffers its message.
+/// Handles a SEND to one destination: creates the queues that it needs, and then publishes or buffers its message.
 final class StompSendHandler {
     private final StompConnection connection;
     private final BrokerClient client;
@@ -27,13 +27,16 @@ final class StompSendHandler {
     private @Nullable String replyTo;
 
     StompSendHandler(
-            StompConnection connection, StompFrame frame, @Nullable ClientTransaction transaction)
+            StompConnection connection,
+            StompFrame frame,
+            StompDestination destination,
+            @Nullable ClientTransaction transaction)
             throws ClientException {
         this.connection = connection;
         this.client = connection.client();
         this.frame = frame;
         this.transaction = transaction;
-        this.destination = StompDestination.parse(frame.requireId("destination"));
+        this.destination = destination;
         this.scheduled = StompMessageMapper.isScheduled(frame);
         this.replyTo = frame.id("reply-to");
     }
@@ -42,7 +45,7 @@ final class StompSendHandler {
         client.permissions().checkExchange(Operation.WRITE, destination.exchange());
         CompletableFuture<?> target =
                 switch (destination.kind()) {
-                    case QUEUE -> StompQueueSpec.resolve(client, destination.key(), frame);
+                    case QUEUE -> StompQueueSpec.resolve(connection, destination.key(), frame);
                     case EXISTING_QUEUE -> client.topology().queue(destination.key());
                     case EXCHANGE -> client.topology().exchange(destination.exchange());
                     case TOPIC -> StompConnection.DONE;
@@ -84,7 +87,11 @@ final class StompSendHandler {
         String origin = destination.isExchange() ? connection.subscriptions().origin() : null;
         MessageProperties properties =
                 StompMessageMapper.toProperties(
-                        frame, replyTo, origin, connection.listener().clock());
+                        frame,
+                        replyTo,
+                        origin,
+                        connection.listener().clock(),
+                        connection.head.isActiveMq());
         ComposedMessage message =
                 new ComposedMessage(
                         destination.exchange(),

@@ -18,7 +18,9 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -27,13 +29,17 @@ import java.util.regex.Pattern;
 final class StompSubscribeHandler {
     private static final String QUEUE_NAME = "x-queue-name";
     private static final Pattern TAG = Pattern.compile("\\d{1,18}");
+    private static final int MAX_WILDCARD_SUBSCRIPTIONS = 64;
 
     private final StompConnection connection;
     private final BrokerClient client;
     private final @Nullable String clientId;
 
-    /// By id, or by destination if there is none.
-    private final Map<String, StompSubscription> active = new HashMap<>();
+    /// By id, or by destination if there is none. A list or a wildcard has a member for each queue or topic.
+    private final Map<String, List<StompSubscription>> active = new HashMap<>();
+
+    /// By the key in [#active].
+    private final Map<String, QueueWildcardWatcher> watchers = new HashMap<>();
 
     /// Includes the cancelled subscriptions that have unacked messages.
     private final Map<String, StompSubscription> byMessageIdPrefix = new HashMap<>();
@@ -50,7 +56,7 @@ final class StompSubscribeHandler {
         this.clientId = clientId;
     }
 
-    private JmsClient jms() {
+    JmsClient jms() {
         JmsClient jms = new JmsClient(client, "");
         if (clientId != null) {
             jms.useClientId(clientId);
@@ -67,12 +73,22 @@ final class StompSubscribeHandler {
         return frame.requireId(frame.has("id") || !frame.has("destination") ? "id" : "destination");
     }
 
-    private StompSubscription add(
-            String key, @Nullable String id, StompDestination destination, SubscribeOptions options)
-            throws ClientException {
-        if (active.containsKey(key)) {
+    /// Registers a subscription, and returns the list for its members.
+    private List<StompSubscription> register(String key) throws ClientException {
+        List<StompSubscription> members = new ArrayList<>(1);
+        if (active.putIfAbsent(key, members) != null) {
             throw StompErrors.invalid("subscription '%s' already exists".formatted(key));
         }
+        connection.head.metrics().subscriptions.increment();
+        return members;
+    }
+
+    private StompSubscription add(
+            List<StompSubscription> members,
+            @Nullable String id,
+            StompDestination destination,
+            SubscribeOptions options)
+            throws ClientException {
         if (byMessageIdPrefix.size() >= BrokerClient.MAX_CONSUMERS) {
             throw StompErrors.limitReached(
                     "subscription limit (%s) of the connection is reached"
@@ -82,15 +98,101 @@ final class StompSubscribeHandler {
         StompSubscription subscription =
                 new StompSubscription(
                         connection, id, created + "@@" + client.id() + "@@", destination, options);
-        active.put(key, subscription);
+        members.add(subscription);
         byMessageIdPrefix.put(subscription.messageIdPrefix, subscription);
-        connection.head.metrics().subscriptions.increment();
         return subscription;
     }
 
     CompletableFuture<?> subscribe(StompFrame frame) throws ClientException {
-        StompDestination destination = StompDestination.parse(frame.requireId("destination"));
-        SubscribeOptions options = SubscribeOptions.of(frame);
+        List<StompDestination> destinations = connection.destinationsOf(frame);
+        SubscribeOptions options = SubscribeOptions.of(frame, connection.head.isActiveMq());
+        List<String> patterns =
+                destinations.stream()
+                        .filter(this::isQueueWildcard)
+                        .map(StompDestination::key)
+                        .toList();
+        if ((destinations.size() > 1 || !patterns.isEmpty())
+                && (options.browsing()
+                        || frame.has(SubscribeOptions.DURABLE_NAME)
+                        || frame.has(QUEUE_NAME)
+                        || StompQueueSpec.isDurable(frame))) {
+            throw StompErrors.unsupported(
+                    "a browser, durable or named subscription with a list or a queue wildcard");
+        }
+        for (StompDestination destination : destinations) {
+            checkOptions(frame, destination, options);
+        }
+        usesNoLocal |= options.noLocal();
+        // An explicit subscription replaces the one that a reply-to has created.
+        StompDestination first = destinations.getFirst();
+        CompletableFuture<?> replaced =
+                first.kind() == Kind.TEMP_QUEUE
+                        ? cancel(Kind.TEMP_QUEUE.prefix + first.key())
+                        : StompConnection.DONE;
+        List<StompSubscription> members = register(keyOf(frame));
+        List<CompletableFuture<?>> started = new ArrayList<>();
+        for (StompDestination destination : destinations) {
+            if (!isQueueWildcard(destination)) {
+                started.add(
+                        start(
+                                frame,
+                                add(members, frame.header("id"), destination, options),
+                                replaced));
+            }
+        }
+        if (!patterns.isEmpty()) {
+            started.add(watch(frame, patterns, members, options));
+        }
+        return StompConnection.allOf(started);
+    }
+
+    private boolean isQueueWildcard(StompDestination destination) {
+        return connection.head.isActiveMq()
+                && destination.kind() == Kind.QUEUE
+                && ActiveMqDestinations.hasWildcard(destination.key());
+    }
+
+    private CompletableFuture<?> watch(
+            StompFrame frame,
+            List<String> patterns,
+            List<StompSubscription> members,
+            SubscribeOptions options)
+            throws ClientException {
+        if (watchers.size() >= MAX_WILDCARD_SUBSCRIPTIONS) {
+            throw StompErrors.limitReached(
+                    "limit (%s) of the connection's subscriptions with queue wildcards is reached"
+                            .formatted(MAX_WILDCARD_SUBSCRIPTIONS));
+        }
+        if (patterns.stream().anyMatch(JmsClient::isVirtualTopicQueue)) {
+            throw StompErrors.unsupported("a wildcard in the queue of a virtual topic");
+        }
+        String id = frame.header("id");
+        QueueWildcardWatcher watcher =
+                new QueueWildcardWatcher(
+                        connection, patterns, queue -> addMatch(members, id, queue, options));
+        watchers.put(keyOf(frame), watcher);
+        return watcher.start();
+    }
+
+    private CompletableFuture<?> addMatch(
+            List<StompSubscription> members,
+            @Nullable String id,
+            QueueView queue,
+            SubscribeOptions options)
+            throws ClientException {
+        StompSubscription member =
+                add(members, id, new StompDestination(Kind.QUEUE, "", queue.name(), true), options);
+        return member.consumeMatch(
+                queue,
+                () -> {
+                    members.remove(member);
+                    var _ = cancelMember(member);
+                });
+    }
+
+    private void checkOptions(
+            StompFrame frame, StompDestination destination, SubscribeOptions options)
+            throws ClientException {
         if (destination.isExchange() ? options.browsing() : options.noLocal()) {
             throw StompErrors.invalid(
                     "'browser' applies only to queues, and 'activemq.noLocal' only to topics");
@@ -100,15 +202,13 @@ final class StompSubscribeHandler {
             throw StompErrors.invalid(
                     "header 'activemq.subscriptionName' requires a topic, and 'client-id' on CONNECT");
         }
-        usesNoLocal |= options.noLocal();
+    }
+
+    private CompletableFuture<?> start(
+            StompFrame frame, StompSubscription subscription, CompletableFuture<?> replaced)
+            throws ClientException {
+        StompDestination destination = subscription.destination;
         String name = destination.key();
-        // An explicit subscription replaces the one that a reply-to has created.
-        CompletableFuture<?> replaced =
-                destination.kind() == Kind.TEMP_QUEUE
-                        ? cancel(Kind.TEMP_QUEUE.prefix + name)
-                        : StompConnection.DONE;
-        StompSubscription subscription =
-                add(keyOf(frame), frame.header("id"), destination, options);
         if (destination.isExchange()) {
             return subscribeToExchange(frame, subscription);
         }
@@ -125,7 +225,7 @@ final class StompSubscribeHandler {
                                                             false,
                                                             null,
                                                             false))
-                                    : StompQueueSpec.resolve(client, name, frame);
+                                    : StompQueueSpec.resolve(connection, name, frame);
                     case TEMP_QUEUE -> replaced.thenCompose(_ -> tempQueue(name));
                     default -> client.topology().queue(name);
                 };
@@ -231,7 +331,8 @@ final class StompSubscribeHandler {
             return tempQueue(name);
         }
         String id = Kind.TEMP_QUEUE.prefix + name;
-        StompSubscription subscription = add(id, id, destination, SubscribeOptions.DEFAULT);
+        StompSubscription subscription =
+                add(register(id), id, destination, SubscribeOptions.DEFAULT);
         return tempQueue(name)
                 .thenCompose(queue -> subscription.consume(queue, false).thenApply(_ -> queue));
     }
@@ -245,11 +346,15 @@ final class StompSubscribeHandler {
             }
             return cancel(key).thenCompose(_ -> jms().unsubscribe(name, false));
         }
-        StompSubscription subscription = active.get(key);
-        if (subscription == null) {
+        List<StompSubscription> members = active.get(key);
+        if (members == null) {
             throw new ClientException(
                     ClientErrors.Kind.NOT_FOUND, "no subscription '%s'".formatted(key));
         }
+        if (members.size() != 1) {
+            return cancel(key);
+        }
+        StompSubscription subscription = members.getFirst();
         StompDestination destination = subscription.destination;
         boolean isTemporary = destination.kind() == Kind.TEMP_QUEUE;
         if (subscription.consumer() instanceof ClientConsumer consumer
@@ -266,17 +371,31 @@ final class StompSubscribeHandler {
     }
 
     private CompletableFuture<?> cancel(String key) {
-        StompSubscription subscription = active.remove(key);
-        if (subscription == null) {
+        List<StompSubscription> members = active.remove(key);
+        if (members == null) {
             return StompConnection.DONE;
         }
         connection.head.metrics().subscriptions.decrement();
+        if (watchers.remove(key) instanceof QueueWildcardWatcher watcher) {
+            watcher.stop();
+        }
+        List<CompletableFuture<?>> cancelled = new ArrayList<>();
+        for (StompSubscription member : members) {
+            cancelled.add(cancelMember(member));
+        }
+        return StompConnection.allOf(cancelled);
+    }
+
+    private CompletableFuture<?> cancelMember(StompSubscription subscription) {
         return subscription.cancel().thenRun(() -> removeIfFinished(subscription));
     }
 
     private void removeIfFinished(StompSubscription subscription) {
         if (subscription.isFinished()) {
             byMessageIdPrefix.remove(subscription.messageIdPrefix);
+            if (connection.activeMqAcks instanceof ActiveMqAckHandler acks) {
+                acks.onClosed(subscription);
+            }
             if (subscription.consumer() instanceof ClientConsumer consumer) {
                 var _ = consumer.close();
             }
@@ -306,15 +425,23 @@ final class StompSubscribeHandler {
         throw StompErrors.invalid("no unacknowledged message has the id '%s'".formatted(id));
     }
 
+    boolean hasBrowser() {
+        return byMessageIdPrefix.values().stream().anyMatch(each -> each.options.browsing());
+    }
+
     void checkPermissions() throws ClientException {
-        for (StompSubscription subscription : active.values()) {
-            subscription.checkPermissions();
+        for (List<StompSubscription> members : active.values()) {
+            for (StompSubscription member : members) {
+                member.checkPermissions();
+            }
         }
     }
 
     void close() {
         connection.head.metrics().subscriptions.add(-active.size());
-        active.values().forEach(StompSubscription::cancel);
+        watchers.values().forEach(QueueWildcardWatcher::stop);
+        watchers.clear();
+        active.values().forEach(members -> members.forEach(StompSubscription::cancel));
         active.clear();
     }
 }

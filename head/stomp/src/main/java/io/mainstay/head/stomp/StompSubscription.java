@@ -14,12 +14,14 @@ import io.mainstay.messaging.client.ClientTopology;
 import io.mainstay.messaging.client.DeliveryProperties;
 import io.mainstay.messaging.fanout.FanoutListener;
 import io.mainstay.messaging.fanout.FanoutSubscriber;
+import io.mainstay.messaging.message.BodyType;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// One subscription, which writes MESSAGE frames. They come from a queue's consumer, or from the node's [TopicFanout].
@@ -27,9 +29,9 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
     private final StompConnection connection;
 
     /// `null` if a 1.0 client gave none.
-    private final @Nullable String id;
+    final @Nullable String id;
 
-    /// Unique in the cluster. A message id consists of it and the delivery's tag.
+    /// Unique in the cluster. A delivery id consists of it and the delivery's tag.
     final String messageIdPrefix;
 
     final StompDestination destination;
@@ -38,6 +40,10 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
     private @Nullable FanoutSubscriber fanout;
     private long fanoutTag;
     private boolean cancelled;
+    private boolean credited;
+
+    /// Set if a wildcard matched the queue, whose deletion is then no error.
+    private @Nullable Runnable onQueueDeleted;
 
     StompSubscription(
             StompConnection connection,
@@ -59,12 +65,18 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
     CompletableFuture<?> consume(QueueView queue, boolean exclusive) {
         try {
             String tag = "T_" + (id == null ? destination.key() : id);
+            credited =
+                    connection.head.isActiveMq()
+                            && !options.isAutoAck()
+                            && options.prefetch() > 0
+                            && queue.type() != QueueView.Type.STREAM;
             ConsumerSpec spec =
                     options.toSpec(
                             tag,
                             queue,
                             destination.isExchange(),
                             exclusive,
+                            credited,
                             connection.listener().clock().wallMs());
             return connection
                     .client()
@@ -75,8 +87,31 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
         }
     }
 
+    /// Consumes from a queue that a wildcard has matched.
+    CompletableFuture<?> consumeMatch(QueueView queue, Runnable onDeleted) {
+        onQueueDeleted = onDeleted;
+        return consume(queue, false)
+                .handle(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                end(ClientException.of(failure));
+                            }
+                            return failure == null;
+                        });
+    }
+
+    /// Refills the prefetch window. Unlike a queue's own limit, it excludes the messages that an open
+    /// transaction has acked.
+    void grantCredit() {
+        if (credited && !cancelled && consumer != null) {
+            consumer.handle()
+                    .setCredit(Math.max(0, options.prefetch() - consumer.unackedCount()), null);
+        }
+    }
+
     private void onSubscribed(ClientConsumer subscribed) {
         consumer = subscribed;
+        grantCredit();
         if (options.browsing()) {
             subscribed
                     .handle()
@@ -86,6 +121,7 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
                                     connection.send(
                                             newFrame(
                                                             0,
+                                                            null,
                                                             destination.kind().prefix
                                                                     + destination.key())
                                                     .header("browser", "end")));
@@ -120,19 +156,43 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
         return consumer == null ? CompletableFuture.completedFuture(null) : consumer.cancel();
     }
 
-    /// Whether it is cancelled and expects no more ACKs.
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    /// Whether it is cancelled and expects no more ACKs. ActiveMQ expects none after UNSUBSCRIBE.
     boolean isFinished() {
-        return cancelled && (consumer == null || consumer.unackedCount() == 0);
+        return cancelled
+                && (consumer == null
+                        || connection.head.isActiveMq()
+                        || consumer.unackedCount() == 0);
     }
 
     @Override
     public void onDelivery(ClientConsumer source, long tag, Delivery delivery) {
         try {
-            write(
-                    tag,
-                    delivery.message(),
-                    MessageProperties.of(DeliveryProperties.of(source.queue(), delivery)),
-                    delivery.redelivered());
+            StoredMessage message = delivery.message();
+            MessageProperties properties =
+                    MessageProperties.of(DeliveryProperties.of(source.queue(), delivery));
+            String messageId = null;
+            if (connection.activeMqAcks instanceof ActiveMqAckHandler acks) {
+                messageId = ActiveMqHeaders.messageId(properties, source.queue(), delivery);
+                if (!options.isAutoAck()) {
+                    String ackId =
+                            connection.version() == StompVersion.V1_2
+                                    ? messageIdPrefix + tag
+                                    : messageId;
+                    acks.add(
+                            new ActiveMqAckHandler.Unacked(
+                                    this,
+                                    source,
+                                    tag,
+                                    ackId,
+                                    message.routingKey(),
+                                    properties.persistent()));
+                }
+            }
+            write(tag, messageId, message, properties, delivery.redelivered());
         } catch (FieldTableException corrupt) {
             connection.fail(ClientException.of(corrupt));
         }
@@ -140,7 +200,16 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
 
     @Override
     public void onEnded(ClientConsumer source, ClientException reason) {
-        if (!cancelled) {
+        end(reason);
+    }
+
+    private void end(ClientException reason) {
+        if (cancelled) {
+            return;
+        }
+        if (onQueueDeleted != null && reason.kind() == ClientErrors.Kind.NOT_FOUND) {
+            onQueueDeleted.run();
+        } else {
             connection.fail(reason, null);
         }
     }
@@ -158,28 +227,54 @@ final class StompSubscription implements ClientConsumer.Listener, FanoutListener
     void writeFromFanout(StoredMessage message) {
         if (!cancelled) {
             connection.client().counters().recordFanoutDelivery();
-            write(++fanoutTag, message, message.decodeProperties(), false);
+            MessageProperties properties = message.decodeProperties();
+            String messageId =
+                    connection.head.isActiveMq() ? ActiveMqHeaders.jmsMessageId(properties) : null;
+            write(++fanoutTag, messageId, message, properties, false);
         }
     }
 
     private void write(
-            long tag, StoredMessage message, MessageProperties properties, boolean redelivered) {
-        StompFrameBuilder frame =
-                newFrame(tag, destination.describe(message)).header("redelivered", redelivered);
-        StompMessageMapper.addHeaders(properties, frame);
-        connection.send(frame.body(message.body()));
+            long tag,
+            @Nullable String messageId,
+            StoredMessage message,
+            MessageProperties properties,
+            boolean redelivered) {
+        boolean isActiveMq = connection.head.isActiveMq();
+        StompFrameBuilder frame = newFrame(tag, messageId, destinationOf(message));
+        if (redelivered || !isActiveMq) {
+            frame.header("redelivered", redelivered);
+        }
+        StompMessageMapper.addHeaders(properties, frame, isActiveMq);
+        boolean isText =
+                isActiveMq
+                        && Objects.equals(
+                                BodyType.TEXT.contentType(),
+                                properties.text(MessageProperties.Property.CONTENT_TYPE));
+        connection.send(isText ? frame.textBody(message.body()) : frame.body(message.body()));
         connection.head.metrics().delivered.increment();
     }
 
-    private StompFrameBuilder newFrame(long tag, String sentTo) {
-        String messageId = messageIdPrefix + tag;
+    /// RabbitMQ shows where a message was sent, and ActiveMQ the queue that it comes from.
+    private String destinationOf(StoredMessage message) {
+        if (!connection.head.isActiveMq() || destination.isExchange()) {
+            return destination.describe(message);
+        }
+        return destination.kind() == StompDestination.Kind.QUEUE
+                ? ActiveMqDestinations.ofQueue(destination.key())
+                : destination.kind().prefix + destination.key();
+    }
+
+    /// @param messageId `null` for the id of the delivery
+    private StompFrameBuilder newFrame(long tag, @Nullable String messageId, String sentTo) {
+        String deliveryId = messageIdPrefix + tag;
         boolean hasAck =
                 options.ack() != SubscribeOptions.AckMode.AUTO
                         && connection.version() == StompVersion.V1_2;
         return new StompFrameBuilder("MESSAGE", connection.version())
                 .header("subscription", id)
                 .header("destination", sentTo)
-                .header("message-id", messageId)
-                .header("ack", hasAck ? messageId : null);
+                .header("message-id", messageId == null ? deliveryId : messageId)
+                .header("ack", hasAck ? deliveryId : null);
     }
 }

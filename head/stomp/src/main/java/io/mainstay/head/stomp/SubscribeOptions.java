@@ -37,6 +37,7 @@ record SubscribeOptions(
 
     private static final String STREAM_OFFSET = "x-stream-offset";
     private static final int MAX_PREFETCH = 65_535;
+    private static final int ACTIVEMQ_PREFETCH = 1000;
     private static final Set<String> ACTIVEMQ_HEADERS =
             Set.of(
                     DURABLE_NAME,
@@ -55,7 +56,7 @@ record SubscribeOptions(
     private static final ConsumerArguments<ClientException> ARGUMENTS =
             new ConsumerArguments<>(ClientException::new);
 
-    static SubscribeOptions of(StompFrame frame) throws ClientException {
+    static SubscribeOptions of(StompFrame frame, boolean isActiveMq) throws ClientException {
         for (String name : frame.headers().keySet()) {
             if ((UNSUPPORTED.contains(name)
                             || (name.startsWith("activemq.") && !ACTIVEMQ_HEADERS.contains(name)))
@@ -76,7 +77,11 @@ record SubscribeOptions(
                         "prefetch-count",
                         0,
                         MAX_PREFETCH,
-                        frame.number("activemq.prefetchSize", 1, MAX_PREFETCH, 0));
+                        frame.number(
+                                "activemq.prefetchSize",
+                                1,
+                                MAX_PREFETCH,
+                                isActiveMq ? ACTIVEMQ_PREFETCH : 0));
         return new SubscribeOptions(
                 ack,
                 (int) prefetch,
@@ -122,25 +127,36 @@ record SubscribeOptions(
                 offset.startsWith("offset") ? number : new FieldValue.Timestamp(number));
     }
 
+    boolean isAutoAck() {
+        return ack == AckMode.AUTO || browsing;
+    }
+
     boolean filters() {
         return noLocal || !selector.isEmpty();
     }
 
     /// @param isBound whether the queue belongs to the subscription, whose binding applies the selector
-    ConsumerSpec toSpec(String tag, QueueView queue, boolean isBound, boolean exclusive, long nowMs)
+    /// @param credited whether the caller enforces the prefetch limit with credit
+    ConsumerSpec toSpec(
+            String tag,
+            QueueView queue,
+            boolean isBound,
+            boolean exclusive,
+            boolean credited,
+            long nowMs)
             throws ClientException {
-        boolean autoAck = ack == AckMode.AUTO || browsing;
+        boolean autoAck = isAutoAck();
         ARGUMENTS.checkStream(queue, autoAck, prefetch, arguments);
         return new ConsumerSpec(
                 tag,
                 autoAck,
                 exclusive,
-                autoAck ? 0 : prefetch,
+                autoAck || credited ? 0 : prefetch,
                 ARGUMENTS.priority(queue, arguments),
                 null,
                 ARGUMENTS.offset(queue, arguments, nowMs),
                 new ConsumerOptions(
-                        browsing,
+                        browsing || credited,
                         isBound ? "" : selector,
                         !isBound && !queue.isExclusive(),
                         browsing,
