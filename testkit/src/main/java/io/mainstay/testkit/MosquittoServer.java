@@ -18,13 +18,17 @@ public final class MosquittoServer implements AutoCloseable {
     }
 
     /// Starts the server, and waits until it accepts connections.
-    public MosquittoServer(Path home) throws IOException {
+    ///
+    /// @param settings further lines of `mosquitto.conf`
+    public MosquittoServer(Path home, String... settings) throws IOException {
         Path config = Files.createDirectories(home).resolve("mosquitto.conf").toAbsolutePath();
         Files.writeString(
                 config,
                 "listener "
                         + port
-                        + " 127.0.0.1\nallow_anonymous true\nset_tcp_nodelay true\nmax_queued_messages 0\n");
+                        + " 127.0.0.1\nallow_anonymous true\nset_tcp_nodelay true\nmax_queued_messages 0\n"
+                        + String.join("\n", settings)
+                        + "\n");
         process =
                 new ProcessBuilder(PROGRAM.toString(), "-c", config.toString())
                         .redirectErrorStream(true)

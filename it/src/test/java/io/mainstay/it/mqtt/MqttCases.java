@@ -23,11 +23,13 @@ import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -317,6 +319,42 @@ abstract class MqttCases {
         }
         client.disconnect(0);
         client.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqttv31", "mqttv311", "mqttv50"})
+    void mosquittoBridgeWorks(String version, @TempDir Path home) throws Exception {
+        assumeTrue(MosquittoServer.isExpected(), "mosquitto is not installed");
+        String state = "$SYS/broker/connection/" + version + "/state";
+        String topic = "bridge/" + version;
+        var monitor = subscribed(4, state, 0);
+        var publisher = connected(4);
+        publisher.publish(topic, "old", 1, true);
+        try (var edge =
+                        new MosquittoServer(
+                                home,
+                                "connection center",
+                                "address 127.0.0.1:" + port(),
+                                "remote_clientid " + version,
+                                "bridge_protocol_version " + version,
+                                "topic " + topic + " both 1");
+                var local = new RawMqttClient(edge.port(), 5)) {
+            expect(monitor, "PUBLISH " + state + " 1 q0");
+            local.connect("", true);
+            // No Local and Retain As Published
+            local.subscribe(topic, 0x0c);
+            expect(local, "PUBLISH " + topic + " old q0 retain");
+            var center = subscribed(5, topic, 0x20);
+            local.publish(topic, "up", 1, false);
+            expect(center, "PUBLISH " + topic + " up q0");
+            publisher.publish(topic, "new", 1, true);
+            expect(local, "PUBLISH " + topic + " new q0 retain");
+            expect(center, "PUBLISH " + topic + " new q0");
+        }
+        expect(monitor, "PUBLISH " + state + " 0 q0");
+        publisher.publish(topic, "", 1, true);
+        publisher.publish(state, "", 1, true);
+        socket(4).connect(version, true);
     }
 
     @Test

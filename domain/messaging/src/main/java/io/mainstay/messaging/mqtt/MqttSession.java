@@ -37,6 +37,7 @@ public final class MqttSession {
 
     static final long RETRY_MS = 250;
     private static final long DRAIN_TIMEOUT_MS = 10_000;
+    private static final String BRIDGE_STATE_FILTER = "$SYS/broker/connection/+/state";
 
     /// @param ttlMs the message's expiry interval, or -1
     public record Will(MqttApplicationMessage message, long delaySeconds, long ttlMs) {}
@@ -99,11 +100,12 @@ public final class MqttSession {
         return MqttTopics.fits(clientId, MqttTopics.MAX_ID_BYTES);
     }
 
-    /// Whether a client may publish to the topic. Topics under `$SYS` and `$share` are reserved.
+    /// Whether a client may publish to the topic. Topics under `$SYS` and `$share` are reserved,
+    /// except those on which Mosquitto's bridges report their state.
     public static boolean isValidTopic(String topic) {
         return MqttTopics.isValidName(topic)
                 && MqttTopics.fits(topic, MqttTopics.MAX_BYTES)
-                && !topic.startsWith("$SYS/")
+                && (!topic.startsWith("$SYS/") || MqttTopics.matches(BRIDGE_STATE_FILTER, topic))
                 && !MqttTopics.isShared(topic);
     }
 

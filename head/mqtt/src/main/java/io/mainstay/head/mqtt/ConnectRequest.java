@@ -139,7 +139,7 @@ record ConnectRequest(
         if (topic == null || !MqttSession.isValidTopic(topic)) {
             throw new MqttProtocolException(
                     ReasonCode.INVALID_TOPIC,
-                    "A topic name must have 1 to 255 bytes and no wildcard, and must not start with $SYS/ or $share/");
+                    "A topic name must have 1 to 255 bytes and no wildcard, and must not start with $share/ or $SYS/ (except $SYS/broker/connection/<id>/state)");
         }
         return topic;
     }

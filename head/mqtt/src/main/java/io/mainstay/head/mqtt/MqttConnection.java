@@ -59,6 +59,10 @@ final class MqttConnection extends MessagingSocket {
         return decoder.isVersion5();
     }
 
+    boolean isBridge() {
+        return decoder.isBridge();
+    }
+
     @Override
     protected void addCodecs(ChannelPipeline pipeline) {
         decoder.addTo(pipeline);

@@ -25,9 +25,13 @@ final class MqttFrameDecoder extends ByteToMessageDecoder {
 
     private static final int MAX_LENGTH_BYTES = 4;
 
+    /// Set in the protocol level by a bridge of MQTT 3.1 or 3.1.1: Mosquitto's `try_private`.
+    private static final int BRIDGE_FLAG = 0x80;
+
     private final int maxPacketBytes;
     private boolean hasConnect;
     private boolean isVersion5;
+    private boolean isBridge;
     private boolean isDecoded;
     private boolean failed;
 
@@ -47,6 +51,11 @@ final class MqttFrameDecoder extends ByteToMessageDecoder {
     /// Whether the first packet has asked for MQTT 5, even if it was malformed.
     boolean isVersion5() {
         return isVersion5;
+    }
+
+    /// Whether CONNECT had the [#BRIDGE_FLAG].
+    boolean isBridge() {
+        return isBridge;
     }
 
     @Override
@@ -94,6 +103,9 @@ final class MqttFrameDecoder extends ByteToMessageDecoder {
         }
         if (!hasConnect) {
             hasConnect = true;
+            isBridge =
+                    length >= 2
+                            && clearBridgeFlag(packet, body + 2 + packet.getUnsignedShort(body));
             isVersion5 =
                     length > 6 && packet.getByte(body + 6) == MqttVersion.MQTT_5.protocolLevel();
         }
@@ -103,6 +115,20 @@ final class MqttFrameDecoder extends ByteToMessageDecoder {
             throw new MqttProtocolException(
                     ReasonCode.MALFORMED_PACKET, "Malformed packet: it is shorter than its fields");
         }
+    }
+
+    /// Returns whether the protocol level had the flag, which Netty's decoder would reject.
+    private static boolean clearBridgeFlag(ByteBuf connect, int levelIndex) {
+        if (levelIndex >= connect.writerIndex()) {
+            return false;
+        }
+        int level = connect.getUnsignedByte(levelIndex) - BRIDGE_FLAG;
+        if (level != MqttVersion.MQTT_3_1.protocolLevel()
+                && level != MqttVersion.MQTT_3_1_1.protocolLevel()) {
+            return false;
+        }
+        connect.setByte(levelIndex, level);
+        return true;
     }
 
     private static void checkSize(String what, int bytes, int max) throws MqttProtocolException {

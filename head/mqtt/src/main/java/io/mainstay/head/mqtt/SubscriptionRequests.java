@@ -64,14 +64,13 @@ record SubscriptionRequests(
                 connection.isVersion5()
                         || option.equals(MqttSubscriptionOption.onlyFromQos(option.qos())),
                 "Subscription options require MQTT 5");
-        require(
-                !(option.isNoLocal() && requested.topicFilter().startsWith("$share/")),
-                "A shared subscription must not have No Local");
+        boolean isShared = requested.topicFilter().startsWith("$share/");
+        require(!(option.isNoLocal() && isShared), "A shared subscription must not have No Local");
         return new MqttSession.Subscription(
                 requested.topicFilter(),
                 option.qos().value(),
-                option.isNoLocal(),
-                option.isRetainAsPublished(),
+                option.isNoLocal() || (connection.isBridge() && !isShared),
+                option.isRetainAsPublished() || connection.isBridge(),
                 switch (option.retainHandling()) {
                     case SEND_AT_SUBSCRIBE -> MqttSession.RetainHandling.ALWAYS;
                     case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> MqttSession.RetainHandling.IF_NEW;

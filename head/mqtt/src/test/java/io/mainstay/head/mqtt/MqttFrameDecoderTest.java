@@ -84,6 +84,19 @@ class MqttFrameDecoderTest {
         assertThat(decoder.isVersion5()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "100d00044d51545484020000000163, CONNECT, true",
+        "100f00064d514973647083020000000163, CONNECT, true",
+        "100d00044d51545404020000000163, CONNECT, false",
+        "100d00044d51545486020000000163, UNSUPPORTED_VERSION, false",
+        "100600044d515454, MALFORMED_PACKET, false"
+    })
+    void protocolLevelMayHaveTheBridgeFlag(String hex, String result, boolean isBridge) {
+        assertThat(decode(hex)).singleElement().hasToString(result);
+        assertThat(decoder.isBridge()).isEqualTo(isBridge);
+    }
+
     @Test
     void unknownVersionGetsTheResponseOfVersion3() {
         assertThat(decode("100d00044d51545406020000000163"))
