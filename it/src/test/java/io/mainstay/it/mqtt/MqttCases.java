@@ -226,6 +226,49 @@ abstract class MqttCases {
         expect(watcher, "PUBLISH will/asking m q1");
     }
 
+    @Test
+    void willPrecedesTheMessagesOfTheNextConnection() throws Exception {
+        checkWillOrder(port(), port(), "order");
+    }
+
+    /// Reconnects devices with and without a session, after a takeover and after an error.
+    static void checkWillOrder(int oldPort, int newPort, String prefix) throws IOException {
+        try (var watcher = new RawMqttClient(newPort, 4)) {
+            watcher.connect("", true);
+            watcher.subscribe(prefix + "/#", 0);
+            for (int i = 0; i < 60; i++) {
+                String id = prefix + "/" + i;
+                try (var old = new RawMqttClient(oldPort, 4).will(id, "off", 1, false);
+                        var device = new RawMqttClient(newPort, 4)) {
+                    old.connect(id, i % 2 == 0);
+                    if (i % 3 == 0) {
+                        // A reserved packet type makes the server close the connection.
+                        old.sendHex("0000");
+                    }
+                    device.connect(id, true);
+                    if (i % 5 == 0) {
+                        device.publish("unwatched", "m", 0, false);
+                    }
+                    device.publish(id, "on", i / 2 % 2, false);
+                    expect(watcher, "PUBLISH " + id + " off q0", "PUBLISH " + id + " on q0");
+                }
+            }
+        }
+    }
+
+    @Test
+    void largeMessageFollowsTheWill() throws Exception {
+        var watcher = subscribed(4, "camera", 0);
+        String image = "x".repeat(1_000_000);
+        for (int i = 0; i < 5; i++) {
+            socket(4).will("camera", "off", 1, false).connect("camera", true);
+            var device = socket(4);
+            device.connect("camera", true);
+            assertThat(device.publish("camera", image, 1, false)).isEqualTo("PUBACK 00");
+            expect(watcher, "PUBLISH camera off q0", "PUBLISH camera " + image + " q0");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0", "1, 2"})
     void subscriptionIsReplacedAndRemoved(int before, int after) throws Exception {
@@ -300,27 +343,6 @@ abstract class MqttCases {
         }
     }
 
-    @Test
-    void pahoWorks() throws Exception {
-        exchangeWithPaho("tcp://127.0.0.1:" + port(), new MqttConnectOptions());
-    }
-
-    static void exchangeWithPaho(String url, MqttConnectOptions options) throws Exception {
-        BlockingQueue<String> received = new LinkedBlockingQueue<>();
-        MqttClient client = new MqttClient(url, "paho", new MemoryPersistence());
-        client.connect(options);
-        client.subscribe(
-                "paho/#",
-                2,
-                (_, message) -> received.add(message.getQos() + " " + message.getPayload().length));
-        for (int qos = 0; qos <= 2; qos++) {
-            client.publish("paho/x", new byte[40_000 * qos], qos, false);
-            assertThat(received.take()).isEqualTo(qos + " " + 40_000 * qos);
-        }
-        client.disconnect(0);
-        client.close();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"mqttv31", "mqttv311", "mqttv50"})
     void mosquittoBridgeWorks(String version, @TempDir Path home) throws Exception {
@@ -355,6 +377,27 @@ abstract class MqttCases {
         publisher.publish(topic, "", 1, true);
         publisher.publish(state, "", 1, true);
         socket(4).connect(version, true);
+    }
+
+    @Test
+    void pahoWorks() throws Exception {
+        exchangeWithPaho("tcp://127.0.0.1:" + port(), new MqttConnectOptions());
+    }
+
+    static void exchangeWithPaho(String url, MqttConnectOptions options) throws Exception {
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
+        MqttClient client = new MqttClient(url, "paho", new MemoryPersistence());
+        client.connect(options);
+        client.subscribe(
+                "paho/#",
+                2,
+                (_, message) -> received.add(message.getQos() + " " + message.getPayload().length));
+        for (int qos = 0; qos <= 2; qos++) {
+            client.publish("paho/x", new byte[40_000 * qos], qos, false);
+            assertThat(received.take()).isEqualTo(qos + " " + 40_000 * qos);
+        }
+        client.disconnect(0);
+        client.close();
     }
 
     @Test

@@ -4,6 +4,10 @@ import static io.mainstay.it.mqtt.MqttCases.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.platform.sim.TestScale;
@@ -51,6 +55,67 @@ class MqttClusterTest {
                     flows.forEach(NumberedFlow::awaitProgress);
                 }
                 flows.forEach(flow -> System.out.println("Verified messages: " + flow.verify()));
+            }
+        }
+    }
+
+    @Test
+    void willPrecedesTheMessagesOfAConnectionToAnotherNode() throws Exception {
+        try (var cluster = TestCluster.processes(home, 3)) {
+            cluster.awaitBalanced();
+            for (int id = 1; id <= 3; id++) {
+                MqttCases.checkWillOrder(
+                        cluster.node(id).port("mqtt"),
+                        cluster.node(1 + id % 3).port("mqtt"),
+                        "from" + id);
+            }
+        }
+    }
+
+    @Test
+    void willForAQueueWithoutALeaderBlocksNoConnectAndKeepsItsPlace() throws Exception {
+        try (var cluster = TestCluster.processes(home, 3)) {
+            cluster.awaitBalanced();
+            int leader = cluster.leader("1");
+            NodeProcess victim = cluster.node(1 + leader % 3);
+            NodeProcess survivor = cluster.node(1 + (leader + 1) % 3);
+            var factory = new ConnectionFactory();
+            factory.setHost("127.0.0.1");
+            factory.setPort(victim.amqpPort());
+            try (var amqp = factory.newConnection()) {
+                var channel = amqp.createChannel();
+                channel.queueDeclare("states", true, false, false, Map.of("x-replicas", 1));
+                channel.queueBind("states", "amq.topic", "state");
+            }
+            victim.kill();
+            try (var old = socket(cluster.node(leader)).will("state", "off", 1, false);
+                    var device = socket(survivor);
+                    var watcher = socket(survivor);
+                    var other = socket(survivor)) {
+                watcher.connect("", true);
+                watcher.subscribe("state", 1);
+                old.connect("device", true);
+                assertThat(device.connect("device", true).text()).isEqualTo(MqttCases.NEW);
+                device.sendPublish("state", "on", 2, 1);
+                expect(watcher, "PUBLISH state off q1", "PUBLISH state on q1");
+                other.connect("", true);
+                // Only a message that bypasses the outbox gets "no matching subscribers".
+                assertThat(other.publish("unwatched", "m", 1, false)).isEqualTo("PUBACK 10");
+                device.sendHex("c000");
+                expect(device, "PINGRESP 00");
+
+                victim.restart();
+                expect(device, "PUBACK 00");
+            }
+            factory.setPort(survivor.amqpPort());
+            try (var amqp = factory.newConnection()) {
+                var channel = amqp.createChannel();
+                assertThat(channel.basicGet("states", true).getBody())
+                        .asString(UTF_8)
+                        .isEqualTo("off");
+                assertThat(channel.basicGet("states", true).getBody())
+                        .asString(UTF_8)
+                        .isEqualTo("on");
             }
         }
     }

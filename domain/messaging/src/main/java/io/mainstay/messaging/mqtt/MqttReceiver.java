@@ -18,9 +18,15 @@ import java.util.concurrent.CompletableFuture;
 /// Publishes one client's messages in order, and acknowledges them in order once they are in their queues. Confined to the event loop.
 ///
 /// A retained or QoS 2 message goes through the replicated outbox, which stores it atomically with the retained value and the packet id. Others go straight to the queues. Only one of the two paths is busy at a time.
+///
+/// While the outbox has the will or a message of an earlier connection with this client id, all
+/// messages go through it, so that none overtakes them. One that is too large for it waits.
 public final class MqttReceiver {
     private static final int MAX_BATCH_BYTES = 256 << 10;
     private static final int MAX_PENDING = 4_096;
+
+    /// Lets a client disconnect right after a large QoS 0 message that has to wait.
+    private static final int CLOSING_CHECKS = 20;
 
     private static final class Ack {
         final int packetId;
@@ -42,10 +48,19 @@ public final class MqttReceiver {
     private int pendingReleases;
     private int unacknowledged;
     private boolean isOutboxBusy;
+    private boolean followsEarlierConnection;
+
+    /// The outbox sequence of this connection's first message there.
+    private long firstSequence = Long.MAX_VALUE;
+
     private @Nullable CompletableFuture<Void> idle;
 
     MqttReceiver(MqttSession session) {
         this.session = session;
+    }
+
+    void followEarlierConnection() {
+        followsEarlierConnection = true;
     }
 
     public void onPublish(int packetId, MqttApplicationMessage message) {
@@ -113,7 +128,8 @@ public final class MqttReceiver {
     private void advance() {
         while (!isOutboxBusy && !waiting.isEmpty()) {
             MqttApplicationMessage next = waiting.element().message;
-            if (next.qos() == 2 || next.retain()) {
+            boolean fitsOutbox = next.weight() <= MqttSession.MAX_STORED_MESSAGE_BYTES;
+            if (next.qos() == 2 || next.retain() || (followsEarlierConnection && fitsOutbox)) {
                 isOutboxBusy = true;
                 // Deferred, so that the batch includes the other packets of this read.
                 var _ =
@@ -121,11 +137,40 @@ public final class MqttReceiver {
                                 .whenIdle()
                                 .thenRun(
                                         () -> session.transport.execute(() -> submit(takeBatch())));
+            } else if (followsEarlierConnection) {
+                isOutboxBusy = true;
+                awaitEarlierConnection(CLOSING_CHECKS);
             } else {
                 publishDirectly(take());
             }
         }
         checkIdle();
+    }
+
+    private void checkEarlierConnection(Runnable then) {
+        var _ =
+                session.hasOutboxMessagesBefore(firstSequence)
+                        .thenAccept(
+                                hasEarlier -> {
+                                    followsEarlierConnection = hasEarlier;
+                                    then.run();
+                                });
+    }
+
+    /// @param checksLeft counts down only while the connection closes
+    private void awaitEarlierConnection(int checksLeft) {
+        checkEarlierConnection(
+                () -> {
+                    if (!followsEarlierConnection) {
+                        endBatch();
+                    } else if (checksLeft == 0) {
+                        abort(List.of());
+                    } else {
+                        int left = session.isClosing() ? checksLeft - 1 : checksLeft;
+                        session.transport.executeAfter(
+                                MqttSession.RETRY_MS, () -> awaitEarlierConnection(left));
+                    }
+                });
     }
 
     private void publishDirectly(Waiting next) {
@@ -191,6 +236,10 @@ public final class MqttReceiver {
                                 .toList()),
                 result -> {
                     if (result.isOk()) {
+                        firstSequence =
+                                result.values().stream()
+                                        .filter(sequence -> sequence != 0)
+                                        .reduce(firstSequence, Math::min);
                         awaitForwarded(batchAcks, result.values());
                     } else {
                         retry(
@@ -205,15 +254,19 @@ public final class MqttReceiver {
 
     private void retry(List<Ack> batch, Runnable scheduleAttempt) {
         if (session.isClosing()) {
-            batch.forEach(ack -> complete(ack, false, MqttSession.lostError()));
-            // Later messages must not overtake these.
-            while (!waiting.isEmpty()) {
-                complete(take().ack, false, MqttSession.lostError());
-            }
-            endBatch();
+            abort(batch);
         } else {
             scheduleAttempt.run();
         }
+    }
+
+    private void abort(List<Ack> batch) {
+        batch.forEach(ack -> complete(ack, false, MqttSession.lostError()));
+        // Later messages must not overtake these.
+        while (!waiting.isEmpty()) {
+            complete(take().ack, false, MqttSession.lostError());
+        }
+        endBatch();
     }
 
     private void awaitForwarded(List<Ack> batch, List<Long> sequences) {
@@ -239,7 +292,11 @@ public final class MqttReceiver {
                                                 sequences.get(i),
                                                 rejected.contains(sequences.get(i)));
                                     }
-                                    endBatch();
+                                    if (followsEarlierConnection) {
+                                        checkEarlierConnection(this::endBatch);
+                                    } else {
+                                        endBatch();
+                                    }
                                 });
     }
 

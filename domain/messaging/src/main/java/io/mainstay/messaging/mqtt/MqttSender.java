@@ -336,7 +336,7 @@ public final class MqttSender {
     }
 
     private SessionChange stageChange(List<SessionChange.Outgoing> outgoing) {
-        return new SessionChange.Stage(outgoing, session.service.stagesInLog.getAsBoolean());
+        return new SessionChange.Stage(outgoing, session.service.hasFormatLevel6.getAsBoolean());
     }
 
     private void onStaged(

@@ -35,8 +35,9 @@ public final class MqttService {
 
     final MemoryTree memory;
 
-    /// Whether the cluster's format level lets staged messages stay in the log.
-    final BooleanSupplier stagesInLog;
+    /// Whether the cluster's format level lets staged messages stay in the log, and has
+    /// [MqttStore#readFirstInOutbox].
+    final BooleanSupplier hasFormatLevel6;
 
     public MqttService(
             MqttStore store,
@@ -44,10 +45,10 @@ public final class MqttService {
             Clock clock,
             long maxExpirySeconds,
             MemoryTree memory,
-            BooleanSupplier stagesInLog) {
+            BooleanSupplier hasFormatLevel6) {
         this.heldFanout = memory.pool(PoolKind.MQTT_FANOUT);
         this.memory = memory;
-        this.stagesInLog = stagesInLog;
+        this.hasFormatLevel6 = hasFormatLevel6;
         this.store = store;
         this.fanout = fanout;
         this.clock = clock;

@@ -136,9 +136,17 @@ public final class MqttSession {
                 .thenCompose(
                         values -> {
                             id = values.getFirst();
-                            return values.getLast() == 0
-                                    ? completedFuture(false)
-                                    : restore().thenApply(_ -> true);
+                            boolean isPresent = values.getLast() != 0;
+                            CompletableFuture<Void> restored =
+                                    isPresent ? restore() : completedFuture(null);
+                            return restored.thenCombine(
+                                    hasOutboxMessagesBefore(Long.MAX_VALUE),
+                                    (_, hasEarlier) -> {
+                                        if (hasEarlier) {
+                                            receiver().followEarlierConnection();
+                                        }
+                                        return isPresent;
+                                    });
                         })
                 .whenComplete(
                         (_, failure) -> {
@@ -146,6 +154,17 @@ public final class MqttSession {
                                 discardWill();
                             }
                         });
+    }
+
+    /// Returns whether the outbox may have messages of this client id below the sequence. Never fails.
+    CompletableFuture<Boolean> hasOutboxMessagesBefore(long sequence) {
+        if (!service.hasFormatLevel6.getAsBoolean()) {
+            return completedFuture(false);
+        }
+        var name = new MqttMachine.SessionName(vhost, clientId);
+        return this.<Long>read(done -> service.store.readFirstInOutbox(name, done))
+                .thenApply(first -> first < sequence)
+                .exceptionally(_ -> true);
     }
 
     private CompletableFuture<Void> restore() {

@@ -60,6 +60,14 @@ public final class MqttStore implements AutoCloseable {
                     FieldCodec.of(Page.class),
                     MqttMachine::retained);
 
+    static final Query<MqttMachine, SessionName, Long> FIRST_IN_OUTBOX =
+            new Query<>(
+                    MachineId.MQTT,
+                    3,
+                    FieldCodec.of(SessionName.class),
+                    FieldCodec.LONG,
+                    MqttMachine::firstInOutbox);
+
     static final RpcMethod<List<Long>, List<Long>> AWAIT_FORWARDED =
             new RpcMethod<>(
                     RpcMethod.Numbers.MQTT_AWAIT_FORWARDED,
@@ -94,6 +102,7 @@ public final class MqttStore implements AutoCloseable {
                 .replies(BatchReply.CODEC)
                 .query(SESSION)
                 .query(RETAINED)
+                .query(FIRST_IN_OUTBOX)
                 .build();
     }
 
@@ -195,6 +204,11 @@ public final class MqttStore implements AutoCloseable {
 
     public void readSession(SessionName name, Consumer<Result<SessionContents>> done) {
         service.read(GROUP, SESSION, name, done);
+    }
+
+    /// Reads [MqttMachine#firstInOutbox]. Requires format level 6.
+    public void readFirstInOutbox(SessionName name, Consumer<Result<Long>> done) {
+        service.read(GROUP, FIRST_IN_OUTBOX, name, done);
     }
 
     public void readStaged(LoggedMessage location, Consumer<Result<MqttApplicationMessage>> done) {

@@ -270,6 +270,12 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
         return state.retained.page(request);
     }
 
+    /// Returns the lowest sequence in the outbox that may be from the client id, also from a session
+    /// that has ended, or `Long.MAX_VALUE`.
+    public long firstInOutbox(SessionName name) {
+        return state.outbox.firstSequence(new VhostKey(name.vhost, name.clientId));
+    }
+
     public OutboxTail outboxAfter(long sequence) {
         return new OutboxTail(
                 state.publisher,

@@ -8,6 +8,7 @@ import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.command.VhostId;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,22 +23,44 @@ public final class MqttOutbox {
     @Encoded
     public record Entry(long sequence, VhostId vhost, MqttApplicationMessage message) {}
 
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+    /// Snapshots do not record clients, so a restored entry counts for every client.
+    private static final long ANY_CLIENT = Long.MAX_VALUE;
+
+    /// @param client the hash of the publisher's client id, or [#ANY_CLIENT]
+    private record ClientSequence(long client, long sequence) {}
+
+    private record Pending(Entry entry, long client) {}
+
+    private final TreeMap<Long, Pending> entries = new TreeMap<>();
+
+    /// Differs between replicas, so no command may depend on it.
+    private final TreeSet<ClientSequence> byClient =
+            new TreeSet<>(
+                    Comparator.comparingLong(ClientSequence::client)
+                            .thenComparingLong(ClientSequence::sequence));
 
     /// The latest sequences that a queue rejected, for publishers that ask a new leader.
     private final TreeSet<Long> rejected = new TreeSet<>();
 
     private long bytes;
 
-    void add(Entry entry) {
-        entries.put(entry.sequence, entry);
+    void add(long sequence, VhostKey client, MqttApplicationMessage message) {
+        add(new Entry(sequence, client.vhost(), message), client.hashCode());
+    }
+
+    private void add(Entry entry, long client) {
+        entries.put(entry.sequence, new Pending(entry, client));
+        byClient.add(new ClientSequence(client, entry.sequence));
         bytes += entry.message.weight();
     }
 
     void remove(MqttCommand.Forwarded forwarded) {
         for (long sequence : forwarded.sequences()) {
-            Entry entry = entries.remove(sequence);
-            bytes -= entry == null ? 0 : entry.message.weight();
+            Pending removed = entries.remove(sequence);
+            if (removed != null) {
+                byClient.remove(new ClientSequence(removed.client, sequence));
+                bytes -= removed.entry.message.weight();
+            }
         }
         rejected.addAll(forwarded.rejected());
         while (rejected.size() > MAX_REJECTED) {
@@ -46,7 +69,17 @@ public final class MqttOutbox {
     }
 
     public List<Entry> after(long sequence) {
-        return List.copyOf(entries.tailMap(sequence, false).values());
+        return entries.tailMap(sequence, false).values().stream().map(Pending::entry).toList();
+    }
+
+    /// Returns the lowest sequence that may be from the client, or `Long.MAX_VALUE`.
+    long firstSequence(VhostKey client) {
+        return Math.min(firstIndexed(client.hashCode()), firstIndexed(ANY_CLIENT));
+    }
+
+    private long firstIndexed(long client) {
+        ClientSequence first = byClient.ceiling(new ClientSequence(client, 0));
+        return first != null && first.client == client ? first.sequence : Long.MAX_VALUE;
     }
 
     public List<Long> rejectedAfter(long sequence) {
@@ -59,15 +92,15 @@ public final class MqttOutbox {
 
     void write(FieldWriter out, Runnable endOfItem) {
         out.count(entries.size());
-        for (Entry entry : entries.values()) {
-            ENTRY_CODEC.write(out, entry);
+        for (Pending pending : entries.values()) {
+            ENTRY_CODEC.write(out, pending.entry);
             endOfItem.run();
         }
         FieldCodec.LONG.writeAll(out, rejected);
     }
 
     void read(FieldReader in) {
-        ENTRY_CODEC.readAll(in).forEach(this::add);
+        ENTRY_CODEC.readAll(in).forEach(entry -> add(entry, ANY_CLIENT));
         rejected.addAll(FieldCodec.LONG.readAll(in));
     }
 }

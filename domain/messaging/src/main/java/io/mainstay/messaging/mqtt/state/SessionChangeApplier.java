@@ -152,7 +152,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
             return 0;
         }
         long sequence = ++state.lastId;
-        state.outbox.add(new MqttOutbox.Entry(sequence, session.key.vhost(), message));
+        state.outbox.add(sequence, session.key, message);
         if (isExactlyOnce) {
             state.update(session, () -> session.addIncoming(incoming.packetId(), sequence));
         }

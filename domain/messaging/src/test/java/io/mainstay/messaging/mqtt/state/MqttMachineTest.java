@@ -116,6 +116,25 @@ class MqttMachineTest {
     }
 
     @Test
+    void willInTheOutboxIsFoundAfterItsSessionHasEnded() {
+        var vhost = new VhostId("/", 0);
+        var will = new SessionChange.Will(message(), 0, -1);
+        write(LIMIT_BYTES, new SessionChange.Connect(vhost, "c", "u", false, true, 0, will));
+        write(LIMIT_BYTES, new SessionChange.Disconnect(0));
+        long sequence = machine.outboxAfter(0).entries().getFirst().sequence();
+        var name = new MqttMachine.SessionName(vhost, "c");
+
+        assertThat(machine.firstInOutbox(name)).isEqualTo(sequence);
+        assertThat(restored.firstInOutbox(name)).isEqualTo(sequence);
+        assertThat(machine.firstInOutbox(new MqttMachine.SessionName(vhost, "other")))
+                .isEqualTo(Long.MAX_VALUE);
+
+        forwardAll();
+        assertThat(machine.firstInOutbox(name)).isEqualTo(Long.MAX_VALUE);
+        assertThat(restored.firstInOutbox(name)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void queuesCountAgainstTheLimit() {
         var operations =
                 Stream.of(
