@@ -50,7 +50,6 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -312,24 +311,6 @@ class OpenWireTest extends ActiveMqClientCases {
     }
 
     @Test
-    void fullQueueDoesNotDelayOtherScheduledMessages() throws Exception {
-        declareQueueForOneMessage();
-        Session session = session();
-        Queue full = session.createQueue(name);
-        Queue other = session.createQueue(name + ".other");
-        send(session, full, "first");
-        // Two of these exceed the bytes that the scheduler may have in flight.
-        String large = "a".repeat(MESSAGE_MAX_BYTES / 2 + 1);
-        Message scheduled = session.createTextMessage(large);
-        scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
-        for (Queue queue : List.of(full, full, other)) {
-            session.createProducer(queue).send(scheduled);
-        }
-        expect(session.createConsumer(other), large);
-        expect(session.createConsumer(full), "first", large, large);
-    }
-
-    @Test
     void pullContinuesAfterTheClientSuppressesADuplicate() throws Exception {
         var factory =
                 new ActiveMQConnectionFactory("failover:(" + url() + ")?jms.prefetchPolicy.all=0");
@@ -345,54 +326,6 @@ class OpenWireTest extends ActiveMqClientCases {
                 .handleTransportFailure(new IOException("reconnect"));
         send(session(connection), queue, "d");
         expect(consumer, "d");
-    }
-
-    @Test
-    void eachFullSubscriberGetsItsScheduledMessagesOnce() throws Exception {
-        List<String> full = List.of(name + ".a", name + ".b");
-        try (var connection = amqp()) {
-            var channel = connection.createChannel();
-            for (String queue : full) {
-                channel.queueDeclare(
-                        queue,
-                        true,
-                        false,
-                        false,
-                        Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
-                channel.queueBind(queue, "amq.topic", name);
-            }
-        }
-        Session session = session();
-        Topic topic = session.createTopic(name);
-        send(session, topic, "first");
-        MessageConsumer subscriber = session.createConsumer(topic);
-        for (String text : numbers(3)) {
-            schedule(session, topic, text);
-        }
-        expect(subscriber, numbers(3));
-
-        List<MessageConsumer> consumers = new ArrayList<>(List.of(subscriber));
-        for (String queue : full.reversed()) {
-            MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
-            consumers.add(consumer);
-            expect(consumer, "first");
-            assertThat(
-                            List.of(
-                                    text(receive(consumer)),
-                                    text(receive(consumer)),
-                                    text(receive(consumer))))
-                    .containsExactlyInAnyOrder(numbers(3));
-        }
-        schedule(session, topic, "last");
-        for (MessageConsumer consumer : consumers) {
-            expect(consumer, "last");
-        }
-    }
-
-    private static void schedule(Session session, Topic topic, String text) throws JMSException {
-        Message scheduled = session.createTextMessage(text);
-        scheduled.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
-        session.createProducer(topic).send(scheduled);
     }
 
     @Test

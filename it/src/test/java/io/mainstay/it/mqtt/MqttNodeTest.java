@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 
 /// Runs [MqttCases] against a node in another process, and the cases that Mosquitto lacks or answers differently.
@@ -256,6 +257,37 @@ class MqttNodeTest extends MqttCases {
                     "forged".getBytes(UTF_8));
             channel.basicPublish("amq.topic", "gate.open", null, "real".getBytes(UTF_8));
             expect(client, "PUBLISH gate/open real q0");
+        }
+    }
+
+    @Test
+    void fullQueueGetsWillsAndFannedOutMessagesLater() throws Exception {
+        try (var amqp = amqpFactory().newConnection()) {
+            var channel = amqp.createChannel();
+            channel.queueDeclare(
+                    "parks",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+            channel.queueBind("parks", "amq.topic", "parks.*");
+            var publisher = connected(5);
+            publisher.publish("parks/alone", "first", 1, false);
+            socket(5).will("parks/alone", "will", 1, false).resume("parks");
+            socket(5).connect("parks", true);
+            var subscriber = subscribed(5, "parks/shared", 0);
+            publisher.publish("parks/shared", "q2", 2, false);
+            publisher.publish("parks/shared", "q1", 1, false);
+            expect(subscriber, "PUBLISH parks/shared q2 q0", "PUBLISH parks/shared q1 q0");
+
+            List<String> received = new CopyOnWriteArrayList<>();
+            channel.basicConsume(
+                    "parks",
+                    true,
+                    (_, delivery) -> received.add(new String(delivery.getBody(), UTF_8)),
+                    _ -> {});
+            Conditions.await("four messages", Duration.ofMinutes(1), () -> received.size() == 4);
+            assertThat(received).containsExactly("first", "will", "q2", "q1");
         }
     }
 

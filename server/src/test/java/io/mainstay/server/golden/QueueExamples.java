@@ -2,11 +2,12 @@ package io.mainstay.server.golden;
 
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitId;
+import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
 
 import java.util.List;
 
-/// Queue commands that leave sequence gaps and unfinished two-phase commits in a snapshot.
+/// Queue commands that leave sequence gaps, overflowed messages and unfinished two-phase commits in a snapshot.
 final class QueueExamples {
 
     static final List<QueueCommand> ALL =
@@ -16,6 +17,10 @@ final class QueueExamples {
                             "outbox",
                             PublishId.withGapTracking("outbox", 10_000).sequence(),
                             new QueueCommand.Publish(0, 14, 4, -1, new long[] {9, 0})),
+                    new QueueCommand.Open(9, 1, -1),
+                    new QueueCommand.Publish(0, 14, 4, -1, ParkingMarker.append(new long[] {9, 0})),
+                    new QueueCommand.KeepRejected(9, true),
+                    new QueueCommand.Publish(0, 14, 4, -1, new long[] {9, 0}),
                     new QueueCommand.Decide(new CommitId(7, 1), List.of(2, 3)),
                     new QueueCommand.AbortIfUndecided(new CommitId(7, 2)),
                     new QueueCommand.Prepare(new CommitId(7, 3), 2));

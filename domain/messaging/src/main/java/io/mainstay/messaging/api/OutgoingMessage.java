@@ -42,4 +42,9 @@ public interface OutgoingMessage {
     default @Nullable HandoffId handoffId() {
         return null;
     }
+
+    /// Whether a full queue keeps the message until it has space. A [#handoffId] implies that.
+    default boolean parksIfFull() {
+        return false;
+    }
 }

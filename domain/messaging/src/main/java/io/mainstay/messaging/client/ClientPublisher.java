@@ -9,8 +9,10 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.ScheduledDelivery;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
+import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.PublishId;
+import io.mainstay.messaging.queue.ingress.ParkableMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class ClientPublisher {
     private static final int HELD_OVERHEAD_BYTES = 1024;
 
     private final BrokerClient client;
+
     private final PublishRules<ClientException> rules;
     private final ChannelPublishStats stats;
 
@@ -53,6 +56,7 @@ public final class ClientPublisher {
 
     ClientPublisher(BrokerClient client) {
         this.client = client;
+
         this.rules = client.core.newPublishRules();
         this.stats =
                 new ChannelPublishStats(
@@ -178,10 +182,30 @@ public final class ClientPublisher {
             sendHeld(admitted, done);
         } else if (recordRouting(admitted)) {
             usesSession = true;
-            client.session().publish(message, admitted.targets, track(admitted, done), 0);
+            client.session()
+                    .publish(
+                            isFanOut(admitted, done != null)
+                                    ? new ParkableMessage(message)
+                                    : message,
+                            admitted.targets,
+                            track(admitted, done),
+                            0);
         } else {
             report(Result.UNROUTABLE, done);
         }
+    }
+
+    /// Whether a topic's subscribers each get the message, even if some are full. For AMQP and STOMP
+    /// a full queue is the publisher's concern, as in RabbitMQ, unless the topic is a virtual one.
+    private boolean isFanOut(Admitted admitted, boolean needsConfirm) {
+        return admitted.targets.size() > 1
+                && switch (client.transport.protocol()) {
+                    case MQTT311, MQTT50 -> needsConfirm;
+                    case OPENWIRE -> true;
+                    case AMQP091, AMQP10, STOMP ->
+                            admitted.message.exchange().equals(TopicFanout.EXCHANGE)
+                                    && admitted.message.routingKey().startsWith("VirtualTopic.");
+                };
     }
 
     private void sendHeld(Admitted admitted, @Nullable Consumer<Result> done)

@@ -16,6 +16,7 @@ import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.service.MqttQueues;
 import io.mainstay.messaging.mqtt.state.MqttOutbox;
+import io.mainstay.messaging.queue.ingress.ParkableMessage;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,7 @@ public final class LeaderQueueAccess implements MqttQueues {
             MqttApplicationMessage message,
             PublishId id,
             List<Long> queues,
+            boolean parksIfFull,
             Consumer<PublishOutcome> done) {
         List<QueueView> targets =
                 queues.stream().map(view()::queue).filter(Objects::nonNull).toList();
@@ -107,8 +109,9 @@ public final class LeaderQueueAccess implements MqttQueues {
         if (targets.isEmpty()) {
             later.accept(PublishOutcome.CONFIRMED);
         } else {
+            ComposedMessage stored = MqttMessageMapper.toStored(message, clock.wallMs(), id);
             session.publish(
-                    MqttMessageMapper.toStored(message, clock.wallMs(), id),
+                    parksIfFull ? new ParkableMessage(stored) : stored,
                     targets,
                     (_, outcome) -> later.accept(outcome),
                     0);

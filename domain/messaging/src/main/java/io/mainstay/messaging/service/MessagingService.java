@@ -415,6 +415,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
         return router;
     }
 
+    /// Returns the number of messages that wait for space in a queue, if this node leads it.
+    long parkedCount(QueueView queue) {
+        return hosted.find(queue.group()) instanceof HostedQueueGroup group
+                ? group.dispatcher().queues().parkedCount(queue.id())
+                : 0;
+    }
+
     /// Returns the dispatcher that delivers the messages of a locally hosted raft group.
     public QueueDispatcher dispatcher(int group) {
         return hosted.get(group).dispatcher();

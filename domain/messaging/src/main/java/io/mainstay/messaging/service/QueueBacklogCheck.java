@@ -4,7 +4,6 @@ import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.HealthChecks;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.host.RaftGroups;
-import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.platform.Clock;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
 
 /// Finds the growing queues among those that this node leads. Confined to the health thread.
 record QueueBacklogCheck(
-        Messaging messaging, RaftGroups groups, Clock clock, BacklogTrend<Long> trend) {
+        MessagingService messaging, RaftGroups groups, Clock clock, BacklogTrend<Long> trend) {
 
     /// A smaller backlog is normal in dead-letter and retry queues.
     private static final long MIN_READY = 1_000;
@@ -42,7 +41,11 @@ record QueueBacklogCheck(
                         .filter(queue -> led.contains(queue.group()) && hasBacklog(queue))
                         .toList();
         Map<Long, Long> sizes = new HashMap<>();
-        backlogged.forEach(queue -> sizes.put(queue.id(), messaging.stats(queue).ready()));
+        backlogged.forEach(
+                queue ->
+                        sizes.put(
+                                queue.id(),
+                                messaging.stats(queue).ready() + messaging.parkedCount(queue)));
         trend.update(sizes, clock.nanoTime());
         return backlogged.stream()
                 .filter(queue -> trend.isGrowing(queue.id()))
@@ -52,14 +55,21 @@ record QueueBacklogCheck(
 
     private boolean hasBacklog(QueueView queue) {
         return switch (queue.type()) {
-            case CLASSIC, QUORUM -> messaging.stats(queue).ready() >= MIN_READY;
+            case CLASSIC, QUORUM ->
+                    messaging.stats(queue).ready() >= MIN_READY || messaging.parkedCount(queue) > 0;
             case STREAM, DELAYED -> false;
         };
     }
 
     private String describe(QueueView queue) {
         QueueStats stats = messaging.stats(queue);
-        return "'%s' in vhost '%s' (%d ready, %d consumers)"
-                .formatted(queue.name(), queue.vhost(), stats.ready(), stats.consumers());
+        long parked = messaging.parkedCount(queue);
+        return "'%s' in vhost '%s' (%d ready, %s%d consumers)"
+                .formatted(
+                        queue.name(),
+                        queue.vhost(),
+                        stats.ready(),
+                        parked == 0 ? "" : parked + " waiting for space, ",
+                        stats.consumers());
     }
 }

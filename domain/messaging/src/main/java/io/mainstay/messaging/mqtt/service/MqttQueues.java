@@ -28,6 +28,7 @@ public interface MqttQueues {
             MqttApplicationMessage message,
             PublishId id,
             List<Long> queues,
+            boolean parksIfFull,
             Consumer<QueueSession.PublishOutcome> done);
 
     void flush();

@@ -32,6 +32,7 @@ final class OutboxForwarder {
         Runnable waiter = () -> {};
         int remainingGroups;
         boolean isRejected;
+        boolean parksIfFull;
 
         Message(MqttOutbox.Entry entry) {
             this.entry = entry;
@@ -75,6 +76,7 @@ final class OutboxForwarder {
         rejected.addAll(tail.rejected());
         for (MqttOutbox.Entry entry : tail.entries()) {
             Message message = new Message(entry);
+            message.parksIfFull = tail.withoutPublisher().contains(entry.sequence());
             pending.put(entry.sequence(), message);
             unrouted.add(message);
         }
@@ -101,6 +103,8 @@ final class OutboxForwarder {
                                     .parts
                                     .put(message.entry.sequence(), new Part(message, targets));
                             message.remainingGroups++;
+                            message.parksIfFull |=
+                                    message.remainingGroups > 1 || targets.size() > 1;
                             routedTargets += targets.size();
                         });
         if (message.remainingGroups == 0) {
@@ -120,6 +124,7 @@ final class OutboxForwarder {
                     entry.message(),
                     new PublishId(publisher, entry.sequence()),
                     part.queues,
+                    part.message.parksIfFull,
                     outcome -> onOutcome(backlog, part, outcome));
             bytes += entry.message().weight();
             if (bytes >= MAX_RUN_BYTES) {

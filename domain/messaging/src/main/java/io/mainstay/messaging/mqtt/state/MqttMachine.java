@@ -74,10 +74,13 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
             @CodedBy(StagedDelivery.ListCodec.class) List<StagedDelivery> staged) {}
 
     /// The part of the outbox after some sequence, up to `lastSequence`.
+    ///
+    /// @param withoutPublisher the entries whose rejection no client would learn of
     public record OutboxTail(
             long publisher,
             long lastSequence,
             List<MqttOutbox.Entry> entries,
+            Set<Long> withoutPublisher,
             List<Long> rejected) {}
 
     private MqttState state = new MqttState();
@@ -281,6 +284,7 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
                 state.publisher,
                 state.lastId,
                 state.outbox.after(sequence),
+                state.outbox.withoutPublisherAfter(sequence),
                 state.outbox.rejectedAfter(sequence));
     }
 

@@ -10,8 +10,10 @@ import io.mainstay.messaging.mqtt.command.VhostId;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The accepted messages that the leader has not yet forwarded to their queues.
 public final class MqttOutbox {
@@ -29,7 +31,8 @@ public final class MqttOutbox {
     /// @param client the hash of the publisher's client id, or [#ANY_CLIENT]
     private record ClientSequence(long client, long sequence) {}
 
-    private record Pending(Entry entry, long client) {}
+    /// @param hasPublisher false for a will, and for a restored entry, which may be one
+    private record Pending(Entry entry, long client, boolean hasPublisher) {}
 
     private final TreeMap<Long, Pending> entries = new TreeMap<>();
 
@@ -44,12 +47,12 @@ public final class MqttOutbox {
 
     private long bytes;
 
-    void add(long sequence, VhostKey client, MqttApplicationMessage message) {
-        add(new Entry(sequence, client.vhost(), message), client.hashCode());
+    void add(long sequence, VhostKey client, MqttApplicationMessage message, boolean isWill) {
+        add(new Entry(sequence, client.vhost(), message), client.hashCode(), !isWill);
     }
 
-    private void add(Entry entry, long client) {
-        entries.put(entry.sequence, new Pending(entry, client));
+    private void add(Entry entry, long client, boolean hasPublisher) {
+        entries.put(entry.sequence, new Pending(entry, client, hasPublisher));
         byClient.add(new ClientSequence(client, entry.sequence));
         bytes += entry.message.weight();
     }
@@ -70,6 +73,13 @@ public final class MqttOutbox {
 
     public List<Entry> after(long sequence) {
         return entries.tailMap(sequence, false).values().stream().map(Pending::entry).toList();
+    }
+
+    Set<Long> withoutPublisherAfter(long sequence) {
+        return entries.tailMap(sequence, false).values().stream()
+                .filter(pending -> !pending.hasPublisher)
+                .map(pending -> pending.entry.sequence)
+                .collect(Collectors.toSet());
     }
 
     /// Returns the lowest sequence that may be from the client, or `Long.MAX_VALUE`.
@@ -100,7 +110,7 @@ public final class MqttOutbox {
     }
 
     void read(FieldReader in) {
-        ENTRY_CODEC.readAll(in).forEach(entry -> add(entry, ANY_CLIENT));
+        ENTRY_CODEC.readAll(in).forEach(entry -> add(entry, ANY_CLIENT, false));
         rejected.addAll(FieldCodec.LONG.readAll(in));
     }
 }

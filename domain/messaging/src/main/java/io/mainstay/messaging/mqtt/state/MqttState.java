@@ -195,7 +195,7 @@ final class MqttState {
             // The will was accepted, and its memory moves here from the session.
             retained.put(session.key.vhost(), message, Long.MAX_VALUE);
         }
-        outbox.add(++lastId, session.key, message);
+        outbox.add(++lastId, session.key, message, true);
     }
 
     /// Returns the id of a shared subscription, which is `newId` for its first member.

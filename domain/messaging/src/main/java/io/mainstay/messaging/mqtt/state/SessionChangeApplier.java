@@ -152,7 +152,7 @@ record SessionChangeApplier(MqttState state, int node, NodeLease lease) {
             return 0;
         }
         long sequence = ++state.lastId;
-        state.outbox.add(sequence, session.key, message);
+        state.outbox.add(sequence, session.key, message, false);
         if (isExactlyOnce) {
             state.update(session, () -> session.addIncoming(incoming.packetId(), sequence));
         }

@@ -8,6 +8,10 @@ package io.mainstay.messaging.queue.command;
 /// them across levels is meaningless.
 public final class MessageSequence {
 
+    /// The sequence of the first publish that a queue has rejected and kept. No message in the queue
+    /// reaches this number.
+    public static final long FIRST_REJECTED = 1L << 55;
+
     private static final int PRIORITY_SHIFT = 56;
     private static final long NUMBER_MASK = (1L << PRIORITY_SHIFT) - 1;
 
@@ -15,6 +19,10 @@ public final class MessageSequence {
 
     public static long of(int priority, long number) {
         return (long) priority << PRIORITY_SHIFT | number;
+    }
+
+    public static boolean isRejected(long sequence) {
+        return sequence >= FIRST_REJECTED && priority(sequence) == 0;
     }
 
     public static int priority(long sequence) {

@@ -15,6 +15,15 @@ public sealed interface QueueCommand {
     /// @param rejectBytes the body bytes at which the queue rejects publishes; -1 for no limit
     record Open(long queue, long rejectLength, long rejectBytes) implements QueueCommand {}
 
+    /// Sets whether the queue keeps the publishes that it rejects, until they are dead-lettered and
+    /// settled. They have [sequences of their own][MessageSequence#FIRST_REJECTED].
+    record KeepRejected(long queue, boolean enabled) implements QueueCommand {}
+
+    /// Drops messages that wait for space in the queue.
+    ///
+    /// @param upTo for each priority, the sequence after the last parked message to drop
+    record PurgeParked(long queue, long[] upTo) implements QueueCommand {}
+
     /// Deletes the queue and all its messages.
     record Delete(long queue) implements QueueCommand {}
 
@@ -24,7 +33,7 @@ public sealed interface QueueCommand {
     /// @param bytes the size of the whole message; see
     ///     [io.mainstay.messaging.message.StoredMessage]
     /// @param ttlMs the per-message TTL; -1 for none
-    /// @param targets pairs of queue id and priority; see also [DelayStart]
+    /// @param targets pairs of queue id and priority; see also [DelayStart] and [ParkingMarker]
     record Publish(long address, int bytes, int bodyBytes, long ttlMs, long[] targets)
             implements QueueCommand {}
 
@@ -69,7 +78,7 @@ public sealed interface QueueCommand {
     ///     or the due time in a delayed exchange
     record BeginHandoff(long source, long key, long detail, HandoffId id) implements QueueCommand {}
 
-    /// Like [Once], for a message that the broker moves.
+    /// Like [Once], for a message that the broker moves. A full queue parks it.
     ///
     /// @param publish a [Publish] or [PublishChunked]
     record Handoff(HandoffId id, QueueCommand publish) implements QueueCommand {}

@@ -14,6 +14,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
 import io.mainstay.messaging.queue.command.QueueCommand.Guard;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
+import io.mainstay.messaging.queue.command.QueueCommand.KeepRejected;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Open;
@@ -21,6 +22,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.OpenDelayed;
 import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
+import io.mainstay.messaging.queue.command.QueueCommand.PurgeParked;
 import io.mainstay.messaging.queue.command.QueueCommand.Reserve;
 import io.mainstay.messaging.queue.command.QueueCommand.Resolve;
 import io.mainstay.messaging.queue.command.QueueCommand.Return;
@@ -60,6 +62,8 @@ import java.util.stream.LongStream;
 /// decide   process (8) | number (8) | raft groups (8 each)
 /// resolve  process (8) | number (8) | committed (8)
 /// abort, forget   process (8) | number (8)
+/// keep rejected   queue (8) | enabled (8)
+/// purge parked    queue (8) | sequences (8 each)
 /// ```
 public final class QueueCommandCodec {
 
@@ -69,8 +73,8 @@ public final class QueueCommandCodec {
     public static final int NUMBERED_VERSION = FormatLevel.CLUSTERS;
 
     /// The maximum number of targets in one publish command. A message with more needs several
-    /// commands.
-    public static final int MAX_TARGETS = 32_767;
+    /// commands. One more is left for a [ParkingMarker].
+    public static final int MAX_TARGETS = 32_766;
 
     /// The maximum number of longs in one settle or return command. Many such commands fit in one
     /// proposal.
@@ -99,6 +103,8 @@ public final class QueueCommandCodec {
     private static final byte ABORT_IF_UNDECIDED = 42;
     private static final byte RESOLVE = 43;
     private static final byte FORGET_DECISION = 44;
+    private static final byte KEEP_REJECTED = 45;
+    private static final byte PURGE_PARKED = 46;
 
     /// The format version of [BeginHandoff] and [Handoff] commands.
     public static final int HANDOFF_VERSION = FormatLevel.V0_4;
@@ -131,6 +137,9 @@ public final class QueueCommandCodec {
         return switch (command) {
             case Open(long queue, long rejectLength, long rejectBytes) ->
                     encodeLongs(OPEN, queue, rejectLength, rejectBytes);
+            case KeepRejected(long queue, boolean enabled) ->
+                    encodeLongs(KEEP_REJECTED, queue, enabled ? 1 : 0);
+            case PurgeParked(long queue, long[] upTo) -> encodeLongs(PURGE_PARKED, queue, upTo);
             case Delete(long queue) -> encodeLongs(DELETE, queue);
             case Settle(long queue, long[] ranges) -> encodeLongs(SETTLE, queue, ranges);
             case Return(long queue, long[] sequences) -> encodeLongs(RETURN, queue, sequences);
@@ -177,7 +186,7 @@ public final class QueueCommandCodec {
     /// Returns the format version to write the command with.
     public static int version(QueueCommand command) {
         return switch (command) {
-            case BeginHandoff _, Handoff _ -> HANDOFF_VERSION;
+            case BeginHandoff _, Handoff _, KeepRejected _, PurgeParked _ -> HANDOFF_VERSION;
             case Prepare _, Decide _, AbortIfUndecided _, Resolve _, ForgetDecision _ ->
                     CommitRole.LEVEL;
             case Publish publish -> version(publish.targets());
@@ -191,6 +200,9 @@ public final class QueueCommandCodec {
 
     /// Returns the format version of a publish command with these targets.
     public static int version(long[] targets) {
+        if (ParkingMarker.isIn(targets)) {
+            return ParkingMarker.LEVEL;
+        }
         return DelayStart.of(targets) == DelayStart.NONE ? VERSION : DelayStart.LEVEL;
     }
 
@@ -224,6 +236,8 @@ public final class QueueCommandCodec {
                     case Settle(long queue, long[] ranges) -> ranges.length;
                     case Return(long queue, long[] sequences) -> sequences.length;
                     case Open open -> 2;
+                    case KeepRejected _ -> 1;
+                    case PurgeParked purge -> purge.upTo().length;
                     case Reserve reserve -> 1;
                     case Truncate truncate -> 1;
                     case Delete delete -> 0;
@@ -320,6 +334,8 @@ public final class QueueCommandCodec {
         byte kind = in.get();
         return switch (kind) {
             case OPEN -> new Open(in.getLong(), in.getLong(), in.getLong());
+            case KEEP_REJECTED -> new KeepRejected(in.getLong(), in.getLong() != 0);
+            case PURGE_PARKED -> new PurgeParked(in.getLong(), readRemainingLongs(in));
             case DELETE -> new Delete(in.getLong());
             case PUBLISH -> decodePublish(in, addressOfBuffer);
             case SETTLE -> new Settle(in.getLong(), readRemainingLongs(in));

@@ -33,9 +33,6 @@ public interface DelayedExchangeContext {
             List<QueueView> targets,
             PublishListener listener);
 
-    /// Whether the cluster's format level lets queues deduplicate a repeated [#handOff].
-    boolean supportsHandoffs();
-
     /// Proposes a command. `done` runs on any thread.
     void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done);
 

@@ -1,28 +1,23 @@
 package io.mainstay.messaging.queue.delay;
 
-import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.state.DelayedMessage;
 
-import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
 
-/// Parks due messages for each of their queues that may be full, so that a queue delays only itself.
+/// Parks the due messages of full queues, so that they do not delay those of other queues.
+/// Needed only below the format level of handoffs; from that level, the queues park them.
 ///
 /// Every attempt writes its message to the log, so only a queue's oldest message is retried
 /// periodically. Each success releases two more. Nothing is replicated: a new leader tries every
 /// message again. Apply thread only.
 final class FullQueueBacklog {
+    static final long BACKOFF_MS = 500;
 
-    private static final long BACKOFF_MS = 500;
-
-    /// Counts a message once for each queue. Every search for due messages has to skip the parked ones.
+    /// Every search for due messages has to skip the parked ones.
     private static final int MAX_PARKED = 16_384;
 
     /// Extends the backoff of a large message.
@@ -30,17 +25,13 @@ final class FullQueueBacklog {
 
     private final DelayedExchangeContext context;
     private final Runnable onReleased;
-
-    /// The number of queues that may lack a message, by its address.
-    private final Long2LongHashMap missing = new Long2LongHashMap(0);
-
-    private int parkedCount;
+    private final LongHashSet parked = new LongHashSet();
 
     /// Each entry has one pending timer, which removes it once it is empty.
     private final Map<Long, TreeSet<DelayedMessage>> byQueue = new HashMap<>();
 
-    /// The queues to retry, by the address of the message.
-    private final Map<Long, List<Long>> released = new HashMap<>();
+    /// The queues of the released messages, by address.
+    private final Map<Long, Long> retrying = new HashMap<>();
 
     FullQueueBacklog(DelayedExchangeContext context, Runnable onReleased) {
         this.context = context;
@@ -48,49 +39,29 @@ final class FullQueueBacklog {
     }
 
     boolean contains(DelayedMessage message) {
-        return missing.containsKey(message.address());
+        return parked.contains(message.address());
     }
 
-    /// Whether a message is parked, and no retry is due.
-    boolean isWaiting(DelayedMessage message) {
-        return contains(message) && !released.containsKey(message.address());
-    }
-
-    /// Whether only retries may be routed.
-    boolean isFull() {
-        return parkedCount >= MAX_PARKED;
-    }
-
-    boolean hasReleasedOtherThan(LongPredicate isTaken) {
-        return released.keySet().stream().anyMatch(address -> !isTaken.test(address));
-    }
-
-    void park(DelayedMessage message, List<QueueView> queues) {
-        missing.put(message.address(), queues.size());
-        parkedCount += queues.size();
-        queues.forEach(queue -> onRetryFailed(message, queue.id()));
-    }
-
-    /// Returns the queues to retry. Each needs a call of [#onStored] or [#onRetryFailed].
-    List<Long> takeReleased(DelayedMessage message) {
-        return Objects.requireNonNullElse(released.remove(message.address()), List.of());
-    }
-
-    void onRetryFailed(DelayedMessage message, long queue) {
+    /// Returns false if the backlog is full.
+    boolean park(DelayedMessage message, long queue) {
+        if (parked.size() >= MAX_PARKED) {
+            return false;
+        }
         if (!byQueue.containsKey(queue)) {
             scheduleRetry(queue, message);
         }
         byQueue.computeIfAbsent(queue, _ -> new TreeSet<>()).add(message);
+        parked.add(message.address());
+        retrying.remove(message.address());
+        return true;
     }
 
-    void onStored(DelayedMessage message, long queue) {
-        parkedCount--;
-        long left = missing.remove(message.address()) - 1;
-        if (left > 0) {
-            missing.put(message.address(), left);
+    void onRouted(DelayedMessage message) {
+        Long queue = retrying.isEmpty() ? null : retrying.remove(message.address());
+        if (queue != null) {
+            releaseOldest(queue);
+            releaseOldest(queue);
         }
-        releaseOldest(queue);
-        releaseOldest(queue);
     }
 
     /// Stops the retries.
@@ -116,8 +87,9 @@ final class FullQueueBacklog {
     private void releaseOldest(long queue) {
         TreeSet<DelayedMessage> messages = byQueue.get(queue);
         if (messages != null && !messages.isEmpty()) {
-            released.computeIfAbsent(messages.removeFirst().address(), _ -> new ArrayList<>())
-                    .add(queue);
+            long address = messages.removeFirst().address();
+            parked.remove(address);
+            retrying.put(address, queue);
             onReleased.run();
         }
     }

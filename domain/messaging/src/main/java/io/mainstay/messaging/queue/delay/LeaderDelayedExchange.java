@@ -33,7 +33,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -173,21 +172,13 @@ final class LeaderDelayedExchange {
         waiting.forEach(
                 message -> {
                     if (inFlight.containsKey(message.address())
-                            || backlog.isWaiting(message)
+                            || backlog.contains(message)
                             || unreadable.contains(message.address())) {
                         return true;
                     }
                     if (message.dueMs() > reachedMs) {
                         nextDueMs = message.dueMs();
                         return false;
-                    }
-                    if (backlog.isFull() && !backlog.contains(message)) {
-                        // Look further only for a retry that is due.
-                        return batch.isEmpty()
-                                && backlog.hasReleasedOtherThan(
-                                        address ->
-                                                inFlight.containsKey(address)
-                                                        || unreadable.contains(address));
                     }
                     bytes[0] += size(message);
                     if (!batch.isEmpty() && bytes[0] > BATCH_BYTES) {
@@ -270,8 +261,14 @@ final class LeaderDelayedExchange {
         MessageProperties properties = properties(stored);
         FieldTable headers = DelayHeader.negated(properties.headers());
         MessageProperties after = properties.withHeaders(headers);
-        HandoffSource source = new HandoffSource(view, message.address(), message.dueMs());
-        RepublishedMessage due =
+        Set<QueueView> targets = targets(stored, after);
+        if (targets.isEmpty()) {
+            markRouted(message);
+            return;
+        }
+
+        context.handOff(
+                new HandoffSource(view, message.address(), message.dueMs()),
                 new RepublishedMessage(
                         stored.exchange(),
                         stored.routingKey(),
@@ -281,73 +278,9 @@ final class LeaderDelayedExchange {
                         Math.max(0, after.priority()),
                         after.persistent(),
                         0,
-                        null);
-        if (backlog.contains(message)) {
-            retryParked(message, source, due);
-            return;
-        }
-        Set<QueueView> targets = targets(stored, after);
-        if (targets.isEmpty()) {
-            markRouted(message);
-            return;
-        }
-        context.handOff(
-                source,
-                due,
+                        null),
                 List.copyOf(targets),
                 (sequence, outcome) -> onPublished(message, targets, outcome));
-    }
-
-    /// Publishes to each queue separately, to learn which of them is full.
-    private void retryParked(DelayedMessage message, HandoffSource source, RepublishedMessage due) {
-        List<Long> queues = backlog.takeReleased(message);
-        Set<Long> pending = new HashSet<>(queues);
-        for (long id : queues) {
-            if (context.topology().queue(id) instanceof QueueView queue) {
-                context.handOff(
-                        source,
-                        due,
-                        List.of(queue),
-                        (_, outcome) -> {
-                            if (outcome == PublishOutcome.REJECTED) {
-                                reportFull(queue);
-                            }
-                            onRetried(
-                                    message,
-                                    id,
-                                    outcome == PublishOutcome.CONFIRMED
-                                            || outcome == PublishOutcome.REJECTED
-                                                    && deadLettersRejected(queue),
-                                    pending);
-                        });
-            } else {
-                onRetried(message, id, true, pending);
-            }
-        }
-    }
-
-    private void onRetried(DelayedMessage message, long queue, boolean isDone, Set<Long> pending) {
-        if (closed) {
-            return;
-        }
-        if (isDone) {
-            backlog.onStored(message, queue);
-        } else {
-            backlog.onRetryFailed(message, queue);
-        }
-        pending.remove(queue);
-        if (pending.isEmpty()) {
-            settleUnlessParked(message);
-        }
-    }
-
-    private void settleUnlessParked(DelayedMessage message) {
-        if (backlog.contains(message)) {
-            removeInFlight(message.address());
-            manager.markDirty(this);
-        } else {
-            markRouted(message);
-        }
     }
 
     private Set<QueueView> targets(StoredMessage message, MessageProperties properties) {
@@ -388,56 +321,55 @@ final class LeaderDelayedExchange {
         }
         if (outcome == PublishOutcome.FAILED) {
             retryAfter(RETRY_BACKOFF_MS, message);
-            return;
-        }
-        if (outcome == PublishOutcome.REJECTED) {
-            park(message, targets);
-        }
-        settleUnlessParked(message);
-    }
-
-    /// Parks a message for the queues that may have rejected it. Those that have it deduplicate the retry.
-    private void park(DelayedMessage message, Set<QueueView> targets) {
-        boolean mayRepeat = targets.size() == 1 || context.supportsHandoffs();
-        List<QueueView> waiting = new ArrayList<>();
-        List<QueueView> missed = new ArrayList<>();
-        for (QueueView queue : targets) {
-            QueueSettings limits = queue.settings();
-            if (limits.overflow() != QueueSettings.Overflow.DROP_HEAD
-                    && (limits.maxLength() >= 0 || limits.maxBytes() >= 0)
-                    && queue.topic() == null
-                    && !deadLettersRejected(queue)) {
-                boolean canFit =
-                        limits.maxLength() != 0
-                                && (limits.maxBytes() < 0
-                                        || message.bodyBytes() <= limits.maxBytes());
-                (mayRepeat && canFit ? waiting : missed).add(queue);
+        } else if (outcome == PublishOutcome.REJECTED && waitsForSpace(message, targets)) {
+            waitForSpace(message, targets.iterator().next());
+        } else {
+            if (outcome == PublishOutcome.REJECTED && isScheduler()) {
+                reportMissed(targets);
             }
-        }
-        if (!waiting.isEmpty()) {
-            backlog.park(message, waiting);
-        }
-        if (!missed.isEmpty()) {
-            reportMissed(missed);
+            // Do not retry if a full queue rejected the message: the other queues have stored it.
+            markRouted(message);
         }
     }
 
-    private static boolean deadLettersRejected(QueueView queue) {
-        return queue.settings().overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
-                && queue.settings().deadLetterExchange() != null;
+    /// Returns whether this is a scheduled message that no queue has, and that its queue can ever hold.
+    private boolean waitsForSpace(DelayedMessage message, Set<QueueView> targets) {
+        QueueSettings limits = targets.iterator().next().settings();
+        return isScheduler()
+                && targets.size() == 1
+                && limits.overflow() == QueueSettings.Overflow.REJECT_PUBLISH
+                && limits.maxLength() != 0
+                && (limits.maxBytes() < 0 || message.bodyBytes() <= limits.maxBytes());
     }
 
     private boolean isScheduler() {
         return view.name().equals(ScheduledDelivery.EXCHANGE);
     }
 
-    private void reportMissed(List<QueueView> targets) {
+    private void waitForSpace(DelayedMessage message, QueueView queue) {
+        reportFull(queue);
+        if (backlog.park(message, queue.id())) {
+            removeInFlight(message.address());
+            manager.markDirty(this);
+        } else {
+            retryAfter(FullQueueBacklog.BACKOFF_MS, message);
+        }
+    }
+
+    private void reportMissed(Set<QueueView> targets) {
         if (context.nowMs() >= nextMissWarningMs) {
             nextMissWarningMs = context.nowMs() + WARNING_INTERVAL_MS;
             LOG.warn(
                     "A full queue missed a scheduled message in vhost '{}'. Targets that reject publishes when full: {}",
                     view.vhost(),
-                    targets.stream().map(QueueView::name).limit(MAX_LOGGED_QUEUES).toList());
+                    targets.stream()
+                            .filter(
+                                    queue ->
+                                            queue.settings().overflow()
+                                                    != QueueSettings.Overflow.DROP_HEAD)
+                            .map(QueueView::name)
+                            .limit(MAX_LOGGED_QUEUES)
+                            .toList());
         }
     }
 
@@ -462,7 +394,7 @@ final class LeaderDelayedExchange {
     }
 
     private void markRouted(DelayedMessage message) {
-
+        backlog.onRouted(message);
         if (routedKeyCount == routedKeys.length) {
             routedKeys = Arrays.copyOf(routedKeys, routedKeyCount * 2);
         }

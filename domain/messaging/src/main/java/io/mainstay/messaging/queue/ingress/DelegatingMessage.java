@@ -64,6 +64,11 @@ interface DelegatingMessage extends OutgoingMessage {
     }
 
     @Override
+    default boolean parksIfFull() {
+        return message().parksIfFull();
+    }
+
+    @Override
     default void copyBody(ByteBuffer target) {
         message().copyBody(target);
     }

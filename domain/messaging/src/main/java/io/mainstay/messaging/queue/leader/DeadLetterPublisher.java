@@ -20,6 +20,7 @@ import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.ingress.HandoffSource;
 import io.mainstay.messaging.queue.ingress.RepublishedMessage;
+import io.mainstay.messaging.queue.state.OverflowedMessages;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
@@ -47,8 +48,8 @@ final class DeadLetterPublisher {
     /// messages stay in their queue, and the dead letters of consumer rejects wait to be published.
     private static final int MAX_PENDING = 1_024;
 
-    /// The maximum number of rejected publishes that wait. Further ones are dropped; their
-    /// publishers already know of the rejection.
+    /// The maximum number of rejected publishes that wait in memory, below the format level of
+    /// handoffs. Further ones are dropped; their publishers already know of the rejection.
     private static final int MAX_REJECTED = 65_536;
 
     private final QueueDispatcher dispatcher;
@@ -67,10 +68,15 @@ final class DeadLetterPublisher {
 
     private @Nullable Deletion deletion;
 
+    /// Set while the state machine has rejected publishes from `nextRejected` on.
+    private @Nullable OverflowedMessages rejectedBacklog;
+
+    private long nextRejected = MessageSequence.FIRST_REJECTED;
+
     /// @param state stays in the state machine, with the messages' bytes, until `done` has run
     private record Deletion(QueueState state, int leadershipEpoch, Runnable done) {}
 
-    /// @param rejected the message, if the queue rejected the publish; it then has no sequence
+    /// @param rejected the message, if the queue rejected the publish without keeping it
     private record PendingDeadLetter(
             long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
 
@@ -125,6 +131,27 @@ final class DeadLetterPublisher {
         }
     }
 
+    /// Dead-letters the rejected publishes that the state machine has kept.
+    void onApplied(OverflowedMessages overflowed) {
+        if (overflowed.nextRejected(nextRejected) >= 0) {
+            rejectedBacklog = overflowed;
+            drain();
+        }
+    }
+
+    /// Leaves half of the capacity to expired messages.
+    private void takeRejected() {
+        while (rejectedBacklog != null && waiting.size() + inFlight < MAX_PENDING / 2) {
+            long sequence = rejectedBacklog.nextRejected(nextRejected);
+            if (sequence < 0) {
+                rejectedBacklog = null;
+            } else {
+                nextRejected = sequence + 1;
+                waiting.add(new PendingDeadLetter(sequence, DeadLetterReason.MAX_LENGTH, null));
+            }
+        }
+    }
+
     /// Removes the evicted messages if one cannot be read, and returns their sequences. A lost object would otherwise block all later dead letters.
     List<Long> removeStalled() {
         if (!stalled) {
@@ -170,8 +197,10 @@ final class DeadLetterPublisher {
     void drain() {
         if (isStopped()) {
             waiting.clear();
+            rejectedBacklog = null;
             return;
         }
+        takeRejected();
         while (!loading && inFlight < MAX_PENDING && nextDue() instanceof PendingDeadLetter next) {
             RejectedMessage rejected = next.rejected;
             QueueEntry entry = rejected == null ? entry(next.sequence) : rejected.entry();
@@ -190,7 +219,10 @@ final class DeadLetterPublisher {
             waiting.remove(next);
             publish(next, new StoredMessage(bytes));
         }
-        if (deletion instanceof Deletion completed
+        if (rejectedBacklog != null && waiting.isEmpty() && inFlight == 0) {
+            // These dead letters had no target, so no outcome triggers the next ones.
+            dispatcher.submit(this::drain, queue);
+        } else if (deletion instanceof Deletion completed
                 && waiting.isEmpty()
                 && inFlight == 0
                 && !loading) {
@@ -291,8 +323,7 @@ final class DeadLetterPublisher {
                                         },
                                         queue);
                             } else {
-                                // If the target queue is full, the message is dropped, as in
-                                // RabbitMQ.
+                                // A full queue rejects only a dead letter without a handoff id.
                                 endSpan(
                                         span,
                                         outcome == PublishOutcome.CONFIRMED

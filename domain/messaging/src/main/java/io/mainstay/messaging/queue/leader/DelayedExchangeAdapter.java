@@ -65,11 +65,6 @@ record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext cont
     }
 
     @Override
-    public boolean supportsHandoffs() {
-        return context.supportsHandoffs();
-    }
-
-    @Override
     public void runGuarded(Runnable work) {
         QueueDispatcher.runSafely(work);
     }

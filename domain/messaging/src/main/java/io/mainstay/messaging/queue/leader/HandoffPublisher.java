@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -23,7 +24,7 @@ import java.util.List;
 /// target stores them once.
 ///
 /// 1. A [BeginHandoff] command records the message's [HandoffId] in the source's log.
-/// 2. The message is published with that id, which its targets deduplicate.
+/// 2. The message is published with that id, which its targets deduplicate. A full one parks it.
 /// 3. The caller settles the message in its source, which also removes the id.
 ///
 /// A retry, by this leader or a later one, finds the id and repeats step 2. Below the format level
@@ -144,9 +145,25 @@ final class HandoffPublisher {
         for (Handoff handoff : batch) {
             Request request = handoff.request;
             HandoffId id = loggedId(request) instanceof HandoffId logged ? logged : handoff.id;
-            open.publish(request.message.withHandoffId(id), request.targets, request.listener, 0);
+            open.publish(
+                    request.message.withHandoffId(id),
+                    request.targets,
+                    id == null ? request.listener : retryingRejections(request),
+                    0);
         }
         open.flush();
+    }
+
+    /// A full queue parks a handoff, so a queue's rejection means that a chunk of the body was lost.
+    private static PublishListener retryingRejections(Request request) {
+        return (sequence, outcome) ->
+                request.listener.onPublishOutcome(
+                        sequence,
+                        outcome == PublishOutcome.REJECTED
+                                        && request.targets.stream()
+                                                .allMatch(queue -> queue.topic() == null)
+                                ? PublishOutcome.FAILED
+                                : outcome);
     }
 
     /// Discards the messages that wait. The next leader finds them in their sources.

@@ -108,7 +108,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
     /// Completes the handoffs of earlier leaders. Their messages may be in the targets already, so
     /// no consumer may get them.
     private void resumeDeadLetters(ReadyMessages messages) {
-        List<BeginHandoff> pending = dispatcher.handoffs().pendingOf(view.id());
+        List<BeginHandoff> pending =
+                dispatcher.handoffs().pendingOf(view.id()).stream()
+                        .filter(handoff -> !MessageSequence.isRejected(handoff.key()))
+                        .toList();
         pending.forEach(handoff -> messages.take(handoff.key()));
         pending.stream()
                 .sorted(Comparator.comparingLong(handoff -> handoff.id().sequence()))
@@ -125,6 +128,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         ReadyMessages messages = ready;
         if (messages != null) {
             counters.recordPublished(messages.refresh());
+            overflow.onApplied(state().overflowed());
             // A waiting consumer gets the message, however low the queue's length limit is.
             if (consumers.isEmpty() && gets.isEmpty()) {
                 overflow.dropHeads(messages);
@@ -463,6 +467,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void shutDown(Result.Rejected<?> rejection) {
         subscriptions.cancelAll(rejection);
         gets.failAll(rejection);
+        dispatcher.queues().reportParked(view.id(), 0);
         dispatcher.context().throttledQueues().set(view.id(), false);
         // Timers, readers and sessions may still reference this queue, so release its state.
         unacked.clear();
@@ -484,7 +489,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (messages == null) {
             return new CountOutcome.Done(0);
         }
-        long count = messages.count();
+        long count = messages.count() + overflow.purge(state().overflowed());
         for (long sequence = messages.peek();
                 sequence != ReadyMessages.NONE;
                 sequence = messages.peek()) {
@@ -506,7 +511,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (ifUnused && !consumers.isEmpty()) {
             return "in use";
         }
-        return ifEmpty && ready != null && ready.count() > 0 ? "not empty" : "";
+        return ifEmpty && ready != null && ready.count() + state().overflowed().parkedCount() > 0
+                ? "not empty"
+                : "";
     }
 
     /// Returns whether the message exists and is not settled.

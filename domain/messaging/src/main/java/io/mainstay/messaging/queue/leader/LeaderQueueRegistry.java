@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The queues and delayed exchanges of a raft group that this node leads. Opens, reconfigures and
 /// shuts them down as the topology and the leadership change. Empty on a follower.
@@ -27,6 +28,7 @@ public final class LeaderQueueRegistry {
     private final DelayedExchangeManager delayedExchanges;
     private final QueueHousekeeper housekeeper;
     private final Map<Long, AbstractLeaderQueue> queues = new HashMap<>();
+    private final Map<Long, Long> parkedCounts = new ConcurrentHashMap<>();
 
     /// The highest queue id that is in the log or about to be.
     private volatile long newestQueue = Long.MIN_VALUE;
@@ -140,6 +142,24 @@ public final class LeaderQueueRegistry {
             }
         }
         dispatcher.runIteration();
+    }
+
+    /// Logs the queue's limits again, with the settings that the current format level allows.
+    void reopen(QueueView view) {
+        housekeeper.open(view);
+    }
+
+    /// Returns the number of messages that wait for space in a queue that this node leads. Any thread.
+    public long parkedCount(long queue) {
+        return parkedCounts.getOrDefault(queue, 0L);
+    }
+
+    void reportParked(long queue, long count) {
+        if (count > 0) {
+            parkedCounts.put(queue, count);
+        } else if (!parkedCounts.isEmpty()) {
+            parkedCounts.remove(queue);
+        }
     }
 
     private void add(QueueView view) {

@@ -2,6 +2,8 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.message.DeadLetterReason;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.state.OverflowedMessages;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
 /// Applies a queue's overflow policy when it exceeds its length or size limit. The state machine
@@ -11,6 +13,7 @@ final class QueueOverflow {
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
     private final DeadLetterPublisher deadLetters;
+    private boolean isReopened;
 
     QueueOverflow(QueueDispatcher dispatcher, LeaderQueue queue, DeadLetterPublisher deadLetters) {
         this.dispatcher = dispatcher;
@@ -44,12 +47,29 @@ final class QueueOverflow {
         return false;
     }
 
-    /// Dead-letters a publish that the full queue rejected, if the queue is configured to.
+    /// Dead-letters a rejected publish that the state machine has not kept, because the queue was
+    /// opened below the format level of handoffs.
     void onPublishRejected(RejectedMessage message) {
-        if (queue.view.settings().overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
-                && queue.view.settings().deadLetterExchange() != null
-                && !queue.isClosed()) {
+        if (RejectLimits.of(queue.view.settings()).deadLetters() && !queue.isClosed()) {
             deadLetters.add(message);
+            if (!isReopened && dispatcher.context().supportsHandoffs()) {
+                isReopened = true;
+                dispatcher.queues().reopen(queue.view);
+            }
         }
+    }
+
+    void onApplied(OverflowedMessages overflowed) {
+        dispatcher.queues().reportParked(queue.view.id(), overflowed.parkedCount());
+        deadLetters.onApplied(overflowed);
+    }
+
+    /// Drops the parked messages, and returns their count.
+    long purge(OverflowedMessages overflowed) {
+        if (overflowed.parkedCount() > 0) {
+            dispatcher.enqueueCommand(
+                    new QueueCommand.PurgeParked(queue.view.id(), overflowed.parkedTails()));
+        }
+        return overflowed.parkedCount();
     }
 }

@@ -8,14 +8,19 @@ import io.mainstay.messaging.queue.state.QueueState;
 ///
 /// @param length the maximum number of messages; negative for no limit
 /// @param bytes the maximum body bytes; negative for no limit
-record RejectLimits(long length, long bytes) {
+/// @param deadLetters whether rejected publishes are dead-lettered
+record RejectLimits(long length, long bytes, boolean deadLetters) {
 
-    private static final RejectLimits NONE = new RejectLimits(-1, -1);
+    private static final RejectLimits NONE = new RejectLimits(-1, -1, false);
 
     static RejectLimits of(QueueSettings settings) {
         return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
                 ? NONE
-                : new RejectLimits(settings.maxLength(), settings.maxBytes());
+                : new RejectLimits(
+                        settings.maxLength(),
+                        settings.maxBytes(),
+                        settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
+                                && settings.deadLetterExchange() != null);
     }
 
     /// Returns whether a limit is set, in which case publishers may be waiting for space.
@@ -24,6 +29,8 @@ record RejectLimits(long length, long bytes) {
     }
 
     boolean matches(QueueState state) {
-        return state.rejectLength() == length && state.rejectBytes() == bytes;
+        return state.rejectLength() == length
+                && state.rejectBytes() == bytes
+                && state.overflowed().keepsRejected() == deadLetters;
     }
 }

@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.queue.command.CommitRole;
+import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.DowngradedMessage;
@@ -141,11 +142,18 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
             long sequence) {
         GroupRoute route = route(group);
         route.unflushed = true;
+        long[] targets = PublishTargets.of(queues, message.priority(), delayStartMs);
+        if (message.parksIfFull()
+                && queues.getFirst().type() != QueueView.Type.DELAYED
+                && groups.formatLevel() >= ParkingMarker.LEVEL) {
+            targets = ParkingMarker.append(targets);
+        }
+
         int bytes =
                 route.ingress.publish(
                         DowngradedMessage.ifNeeded(message, formatLevel),
                         sharedBody,
-                        PublishTargets.of(queues, message.priority(), delayStartMs),
+                        targets,
                         PublishTargets.durability(message, queues),
                         this,
                         listener,

@@ -103,6 +103,11 @@ final class ChunkedBodyIndex {
         messages.put(address, new ChunkedBody(references, chunkLocations));
     }
 
+    void retain(long address) {
+        messages.computeIfPresent(
+                address, (_, body) -> new ChunkedBody(body.references + 1, body.chunks));
+    }
+
     /// Releases one queue's reference to the message.
     void release(long address) {
         messages.computeIfPresent(

@@ -4,11 +4,14 @@ import io.mainstay.kernel.group.StateMachine.Applied;
 import io.mainstay.kernel.timer.ClockReading;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.DelayStart;
+import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
+import io.mainstay.messaging.queue.command.QueueCommand.KeepRejected;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
+import io.mainstay.messaging.queue.command.QueueCommand.PurgeParked;
 
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +125,9 @@ final class PublishApplier {
         boolean allStored = true;
         int stored = 0;
         long[] targets = publish.targets();
+        boolean parks =
+                (once != null && once.windows() == handoffs.received)
+                        || ParkingMarker.isIn(targets);
         long expiresMs = publish.ttlMs() < 0 ? -1 : timeMs + publish.ttlMs();
         QueueEntry entry =
                 new QueueEntry(
@@ -145,15 +151,26 @@ final class PublishApplier {
                 stored += addDelayed(targets[i], publish, once, timeMs);
                 continue;
             }
-            if (!isDecided && !prepared.leavesSpace(queue, 1, publish.bodyBytes())) {
+            boolean fits = isDecided || hasSpace(queue, 1, publish.bodyBytes());
+            if (fits) {
+                queue.add((int) targets[i + 1], entry);
+            } else if (parks || queue.overflowed.keepsRejected) {
+                queue.overflowed.add((int) targets[i + 1], entry);
+                if (queue.messages == 0) {
+                    queue.overflowed.admit(prepared);
+                }
+            } else {
                 allStored = false;
                 changes.onRejected(queue.id, entry, chunks);
-            } else {
-                queue.add((int) targets[i + 1], entry);
-                changes.onQueueChanged(queue.id, queue);
-                recordSequence(queue.id, once, timeMs);
-                stored++;
+                continue;
             }
+            if (fits || parks) {
+                recordSequence(queue.id, once, timeMs);
+            } else {
+                allStored = false;
+            }
+            changes.onQueueChanged(queue.id, queue);
+            stored++;
         }
         return allStored ? stored : -stored - 1;
     }
@@ -162,11 +179,45 @@ final class PublishApplier {
     boolean hasSpace(long[] space) {
         for (int i = 0; i + 2 < space.length; i += 3) {
             QueueState queue = queues.get(space[i]);
-            if (queue != null && !prepared.leavesSpace(queue, space[i + 1], space[i + 2])) {
+            if (queue != null && !hasSpace(queue, space[i + 1], space[i + 2])) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean hasSpace(QueueState queue, long messages, long bodyBytes) {
+        return queue.overflowed.parkedCount() == 0
+                && prepared.leavesSpace(queue, messages, bodyBytes);
+    }
+
+    /// Gives parked messages the space that a prepared publish to these targets has not used.
+    void onReservationEnded(long[] targets) {
+        for (int i = 0; i < targets.length; i += 2) {
+            if (queues.get(targets[i]) instanceof QueueState queue) {
+                admitParked(queue);
+            }
+        }
+    }
+
+    Applied<PublishReply> keepRejected(KeepRejected keep) {
+        if (queues.get(keep.queue()) instanceof QueueState queue) {
+            queue.overflowed.keepsRejected = keep.enabled();
+        }
+        return QueueMachine.STORED;
+    }
+
+    Applied<PublishReply> purgeParked(PurgeParked purge) {
+        if (queues.get(purge.queue()) instanceof QueueState queue) {
+            queue.overflowed.purge(purge.upTo());
+            admitParked(queue);
+        }
+        return QueueMachine.STORED;
+    }
+
+    private void admitParked(QueueState queue) {
+        queue.overflowed.admit(prepared);
+        changes.onQueueChanged(queue.id, queue);
     }
 
     /// Records that the queue has the message, so that a retry is detected as a duplicate.

@@ -21,6 +21,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
 import io.mainstay.messaging.queue.command.QueueCommand.Guard;
 import io.mainstay.messaging.queue.command.QueueCommand.Handoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
+import io.mainstay.messaging.queue.command.QueueCommand.KeepRejected;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Open;
@@ -28,6 +29,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.OpenDelayed;
 import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
+import io.mainstay.messaging.queue.command.QueueCommand.PurgeParked;
 import io.mainstay.messaging.queue.command.QueueCommand.Reserve;
 import io.mainstay.messaging.queue.command.QueueCommand.Resolve;
 import io.mainstay.messaging.queue.command.QueueCommand.Return;
@@ -299,6 +301,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             case Truncate(long queue, long upTo) -> truncate(queue, upTo);
             case Open(long queue, long rejectLength, long rejectBytes) ->
                     open(queue, rejectLength, rejectBytes);
+            case KeepRejected keep -> publishes.keepRejected(keep);
+            case PurgeParked purge -> publishes.purgeParked(purge);
             case Delete(long queue) -> delete(queue);
             case OpenDelayed(long queue) -> openDelayed(queue);
             case SettleDelayed(long queue, long[] keys) -> settleDelayed(queue, keys);
@@ -366,6 +370,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 queue.settle(ranges[i], ranges[i + 1]);
                 handoffs.onSettled(id, ranges[i], ranges[i + 1]);
             }
+            queue.overflowed.admit(transactions.prepared);
             changes.onQueueChanged(id, queue);
         }
         return STORED;
@@ -414,6 +419,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         } else {
             queue.rejectLength = rejectLength;
             queue.rejectBytes = rejectBytes;
+            queue.overflowed.admit(transactions.prepared);
         }
         changes.onQueueChanged(id, queue);
         return STORED;
@@ -521,7 +527,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public int writtenVersion() {
-        return QueueSnapshot.writtenVersion(handoffs, transactions, publishDeduplicator);
+        return QueueSnapshot.writtenVersion(
+                queues.values(), handoffs, transactions, publishDeduplicator);
     }
 
     @Override

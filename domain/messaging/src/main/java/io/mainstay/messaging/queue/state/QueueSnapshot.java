@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.timer.Timers;
 
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
@@ -25,7 +26,8 @@ import java.util.zip.CRC32C;
 /// ```
 /// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
 /// [HeldCommands], [ProposalDeduplicator] (since version 5), [HandoffState] (6),
-/// [PreparedTransactions], [CommitDecisions] and [SequenceGaps] (7). Versions 6 and 7 are written
+/// [PreparedTransactions], [CommitDecisions], [SequenceGaps] and whether each queue keeps rejected
+/// publishes (7). The levels of [OverflowedMessages] need version 7 too. Versions 6 and 7 are written
 /// only if their sections are not empty. In version 3, all blocks but the last have 1,024 entries,
 /// and their numbers are not written.
 ///
@@ -53,10 +55,13 @@ final class QueueSnapshot {
     private QueueSnapshot() {}
 
     static int writtenVersion(
+            Collection<QueueState> queues,
             HandoffState handoffs,
             QueueTransactionState transactions,
             PublishDeduplicator publishes) {
-        if (transactions.hasTwoPhaseState() || publishes.tracksGaps()) {
+        if (transactions.hasTwoPhaseState()
+                || publishes.tracksGaps()
+                || queues.stream().anyMatch(queue -> queue.overflowed.isUsed())) {
             return VERSION;
         }
         return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : HANDOFFS_VERSION;
@@ -88,7 +93,7 @@ final class QueueSnapshot {
         publishDeduplicator.write(out);
         transactions.held.write(out);
         proposalDeduplicator.write(out);
-        int version = writtenVersion(handoffs, transactions, publishDeduplicator);
+        int version = writtenVersion(queues.values(), handoffs, transactions, publishDeduplicator);
         if (version >= HANDOFFS_VERSION) {
             handoffs.write(out);
         }
@@ -96,6 +101,7 @@ final class QueueSnapshot {
             transactions.prepared.write(out);
             transactions.decisions.write(out);
             publishDeduplicator.writeGaps(out);
+            queues.values().forEach(queue -> out.put(queue.overflowed.keepsRejected ? 1 : 0));
         }
         out.flush();
     }
@@ -193,8 +199,10 @@ final class QueueSnapshot {
                 PriorityLevel level =
                         level(version, in, new PriorityLevel(store, memory, chunkedBodies));
                 queue.levels.put(number, level);
-                queue.messages += level.live;
-                queue.bytes += level.bytes;
+                if (number >= 0) {
+                    queue.messages += level.live;
+                    queue.bytes += level.bytes;
+                }
             }
             queues.put(queue.id, queue);
         }
@@ -212,6 +220,7 @@ final class QueueSnapshot {
             transactions.prepared.read(in);
             transactions.decisions.read(in);
             publishDeduplicator.readGaps(in);
+            queues.values().forEach(queue -> queue.overflowed.restore(in.getLong() != 0));
         }
     }
 

@@ -5,6 +5,7 @@ import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The replicated state of one queue. Written by [QueueMachine]; the dispatcher reads it on the
@@ -19,7 +20,12 @@ public final class QueueState {
     private final ChunkedBodyIndex chunkedBodies;
     long rejectLength;
     long rejectBytes;
+
+    /// By priority. Negative keys belong to [#overflowed].
     final TreeMap<Integer, PriorityLevel> levels = new TreeMap<>();
+
+    private final Set<Integer> priorities = levels.tailMap(0).keySet();
+    final OverflowedMessages overflowed;
     long messages;
     long bytes;
 
@@ -37,12 +43,17 @@ public final class QueueState {
         this.memory = memory;
         this.chunkedBodies = chunkedBodies;
         this.id = id;
+        this.overflowed = new OverflowedMessages(this, chunkedBodies);
         this.rejectLength = rejectLength;
         this.rejectBytes = rejectBytes;
     }
 
     public long id() {
         return id;
+    }
+
+    public OverflowedMessages overflowed() {
+        return overflowed;
     }
 
     /// Keeps deep backlogs in separate sealed segments, because each drains at its own pace.
@@ -84,11 +95,17 @@ public final class QueueState {
 
     /// Returns the priorities in use, in ascending order.
     public Iterable<Integer> priorities() {
-        return levels.keySet();
+        return priorities;
     }
 
     public PriorityLevel levelOf(long sequence) {
-        return getOrCreateLevel(MessageSequence.priority(sequence));
+        return getOrCreateLevel(keyOf(sequence));
+    }
+
+    private static int keyOf(long sequence) {
+        return MessageSequence.isRejected(sequence)
+                ? OverflowedMessages.REJECTED_KEY
+                : MessageSequence.priority(sequence);
     }
 
     /// Returns `sequence`, or the oldest unsettled message of its priority if that is later.
@@ -101,14 +118,22 @@ public final class QueueState {
                 : MessageSequence.of(priority, Math.max(number, level.floor()));
     }
 
-    private PriorityLevel getOrCreateLevel(int level) {
-        return levels.computeIfAbsent(
-                level, number -> new PriorityLevel(store, memory, chunkedBodies));
+    PriorityLevel getOrCreateLevel(int key) {
+        return levels.computeIfAbsent(key, this::newLevel);
+    }
+
+    private PriorityLevel newLevel(int key) {
+        PriorityLevel level = new PriorityLevel(store, memory, chunkedBodies);
+        if (key == OverflowedMessages.REJECTED_KEY) {
+            level.floor = MessageSequence.FIRST_REJECTED;
+            level.tail = level.floor;
+        }
+        return level;
     }
 
     /// Returns whether the message exists and is not settled.
     public boolean contains(long sequence) {
-        PriorityLevel level = level(MessageSequence.priority(sequence));
+        PriorityLevel level = level(keyOf(sequence));
         long number = MessageSequence.number(sequence);
         return level != null && number < level.tail && level.nextLive(number) == number;
     }
@@ -126,6 +151,10 @@ public final class QueueState {
 
     void settle(long first, long last) {
         PriorityLevel level = levelOf(first);
+        if (MessageSequence.isRejected(first)) {
+            level.settle(first, last);
+            return;
+        }
         updateTotals(
                 level,
                 () -> level.settle(MessageSequence.number(first), MessageSequence.number(last)));

@@ -129,11 +129,19 @@ final class TransactionApplier {
 
     private Applied<PublishReply> resolve(long timeMs, Resolve resolve) {
         publishes.setDecided(true);
-        for (QueueCommand command : state.prepared.take(resolve.id())) {
+        List<QueueCommand> commands = state.prepared.take(resolve.id());
+        for (QueueCommand command : commands) {
             if (resolve.committed()) {
                 next.apply(timeMs, command);
             } else if (unwrap(command) instanceof PublishChunked publish) {
                 chunkedBodies.complete(publish.part(), publish.upload(), publish.chunks());
+            }
+        }
+        for (QueueCommand command : commands) {
+            switch (unwrap(command)) {
+                case Publish publish -> publishes.onReservationEnded(publish.targets());
+                case PublishChunked publish -> publishes.onReservationEnded(publish.targets());
+                default -> {}
             }
         }
         publishes.setDecided(false);

@@ -353,6 +353,7 @@ final class MqttWorkload implements SimWorkload {
                 MqttApplicationMessage message,
                 PublishId id,
                 List<Long> queues,
+                boolean parksIfFull,
                 Consumer<PublishOutcome> done) {
             int queue = queues.getFirst().intValue();
             boolean fails = !isHealed() && host.random().nextInt(8) == 0;

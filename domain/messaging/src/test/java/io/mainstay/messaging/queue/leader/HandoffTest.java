@@ -44,19 +44,23 @@ class HandoffTest {
     }
 
     @Test
-    void retryReachesOnlyTheTargetThatWasFull() {
+    void fullTargetParksAHandoffOnce() {
         apply(publish(SHORT_TARGET));
         Handoff handoff =
                 new Handoff(
                         begin().id(),
                         new Publish(1, 9, 1, -1, new long[] {TARGET, 0, SHORT_TARGET, 0}));
-        assertThat(apply(handoff)).isEqualTo(PublishReply.REJECTED);
+        assertThat(apply(handoff)).isEqualTo(PublishReply.STORED);
+        apply(handoff);
+        assertThat(messages(SHORT_TARGET)).isOne();
         apply(new Settle(SHORT_TARGET, new long[] {0, 0}));
 
         assertThat(apply(handoff)).isEqualTo(PublishReply.STORED);
 
         assertThat(messages(TARGET)).isOne();
         assertThat(messages(SHORT_TARGET)).isOne();
+        apply(new Settle(SHORT_TARGET, new long[] {1, 1}));
+        assertThat(messages(SHORT_TARGET)).isZero();
     }
 
     @Test

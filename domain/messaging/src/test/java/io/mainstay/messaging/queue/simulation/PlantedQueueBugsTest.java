@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PlantedQueueBugsTest {
 
-    private static final int MAX_SEEDS = 5;
+    private static final int MAX_SEEDS = 20;
 
     enum Bug {
         /// The payload of the oldest message is released.

@@ -201,6 +201,15 @@ final class SimTopology {
         return view.vhost(TopologyFixture.VHOST).exchange(delayedExchange(group)).delayQueue();
     }
 
+    /// Declares a queue that rejects and dead-letters every publish.
+    QueueView declareRejecting(int group, QueueView dead) {
+        String name = nameInGroup(group, "rejecting");
+        create(name, dead.name(), Map.of("x-max-length", 0L, "x-overflow", "reject-publish-dlx"));
+        view = machines.view();
+        kinds.put(machines.queue(name).id(), Kind.FAR);
+        return machines.queue(name);
+    }
+
     /// Declares a queue as a JMS client would.
     QueueView declareJms(int group, String prefix) {
         String name = nameInGroup(group, prefix);

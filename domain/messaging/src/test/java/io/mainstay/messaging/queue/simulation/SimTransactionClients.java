@@ -26,6 +26,7 @@ import java.util.random.RandomGenerator;
 /// - A transaction's message is in all its targets or in none, and in all if it succeeded.
 /// - Each input is acked by exactly one transaction whose message exists.
 /// - A delayed message to the same targets reaches each of them once.
+/// - The dead letter of a rejected publish reaches the full target once.
 final class SimTransactionClients {
 
     private static final long MS = 1_000_000;
@@ -42,6 +43,8 @@ final class SimTransactionClients {
     private final List<QueueView> sources;
     private final List<QueueView> targets;
     private final QueueView delayQueue;
+    private final QueueView rejecting;
+    private final List<Long> rejected = new ArrayList<>();
     private final List<Long> delayed = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private final Set<Long> inputs = new TreeSet<>();
@@ -59,12 +62,13 @@ final class SimTransactionClients {
                         topology.queue(2, Kind.SHORT),
                         topology.queue(3, Kind.FAR));
         this.delayQueue = topology.bindDelayed(3, ROUTING_KEY, targets);
+        this.rejecting = topology.declareRejecting(1, targets.get(1));
     }
 
     void start(List<SimRemoteNode> remoteNodes, RandomGenerator seeded) {
         nodes = remoteNodes;
         random = seeded;
-        publish(nodes.getFirst().open());
+        later(1, () -> publish(nodes.getFirst().open()));
         targets.forEach(target -> consume(nodes.getLast().open(), target));
         for (int i = 0; i < WORKERS; i++) {
             new Worker().fetch(0);
@@ -98,6 +102,12 @@ final class SimTransactionClients {
             }
         }
         require(remaining.isEmpty(), "not atomic: inputs %s have no output", remaining);
+        rejected.forEach(
+                id ->
+                        require(
+                                workload.contents().contains(targets.get(1).id(), id),
+                                "rejected message %d has no dead letter",
+                                id));
         for (QueueView target : targets) {
             delayed.forEach(
                     id ->
@@ -143,6 +153,20 @@ final class SimTransactionClients {
             delayed.add(message.id());
             pending++;
             session.publish(message, List.of(delayQueue), (_, _) -> pending--, 0);
+        }
+        if (random.nextInt(8) == 0) {
+            SentMessage message = newMessage(List.of(targets.get(1)), 0);
+            pending++;
+            session.publish(
+                    message,
+                    List.of(rejecting),
+                    (_, outcome) -> {
+                        pending--;
+                        if (outcome == PublishOutcome.REJECTED) {
+                            rejected.add(message.id());
+                        }
+                    },
+                    0);
         }
         session.flush();
         if (!workload.isHealed()) {

@@ -45,12 +45,15 @@ class TwoPhaseCommitSimulationTest {
         /// Recovery presumes an abort without the decider.
         ABORT_NOT_CHECKED,
         /// A group applies its step at once.
-        NOT_PREPARED;
+        NOT_PREPARED,
+        /// Only the leader remembers a rejected publish.
+        REJECTED_NOT_KEPT;
 
         boolean drops(QueueCommand command) {
             return switch (this) {
                 case DECISION_NOT_RECORDED -> command instanceof Decide;
                 case ABORT_NOT_CHECKED -> command instanceof AbortIfUndecided;
+                case REJECTED_NOT_KEPT -> command instanceof QueueCommand.KeepRejected;
                 case NOT_PREPARED -> command instanceof Prepare;
             };
         }
@@ -68,7 +71,9 @@ class TwoPhaseCommitSimulationTest {
                         3,
                         TwoPhaseCommitSimulationTest::faults,
                         () -> QueueWorkload.withTwoPhaseCommits(3, injector));
-        assertThat(failure).containsPattern("not atomic|did not take it");
+        assertThat(failure)
+                .containsPattern(
+                        "not atomic|did not take it|has no dead letter| twice, as number ");
     }
 
     private static FaultMix faults() {

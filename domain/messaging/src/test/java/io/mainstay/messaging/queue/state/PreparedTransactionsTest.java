@@ -22,14 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /// Tests the commands of two-phase commits. Every entry is followed by a snapshot and a restore.
-class PreparedTransactionsTest {
+class PreparedTransactionsTest extends RestoringMachine {
 
     private static final long QUEUE = 1;
     private static final long[] TARGETS = {QUEUE, 0};
@@ -37,10 +35,6 @@ class PreparedTransactionsTest {
     private static final Publish MESSAGE = new Publish(100, 9, 1, -1, TARGETS);
     private static final Decide DECIDE = new Decide(ID, List.of(2));
     private static final long YEAR_MS = 365L * 24 * 3_600_000;
-
-    private QueueMachine machine = new QueueMachine();
-    private long offset;
-    private long timeMs = 1_000;
 
     @BeforeEach
     void openQueueForOneMessage() {
@@ -120,21 +114,6 @@ class PreparedTransactionsTest {
         assertThat(messages()).isZero();
         assertThat(apply(new Decide(new CommitId(7, 6), List.of(2))))
                 .containsExactly(PublishReply.STORED);
-    }
-
-    private List<PublishReply> apply(QueueCommand... entry) {
-        offset++;
-        List<PublishReply> replies =
-                Stream.of(entry)
-                        .map(command -> machine.apply(offset, timeMs, command).reply())
-                        .toList();
-        ByteBuffer snapshot = ByteBuffer.allocate(1 << 17);
-        machine.snapshot(snapshot::put);
-        QueueMachine restored = new QueueMachine();
-        restored.restore(machine.writtenVersion(), snapshot.flip());
-        assertThat(restored.digest()).isEqualTo(machine.digest());
-        machine = restored;
-        return replies;
     }
 
     private long messages() {

@@ -25,7 +25,7 @@ public final class SmallQueueMachines {
     /// Counts the messages of all priority levels one by one.
     public static long countedMessages(QueueState queue) {
         long count = 0;
-        for (PriorityLevel lane : queue.levels.values()) {
+        for (PriorityLevel lane : queue.levels.tailMap(0).values()) {
             for (long n = lane.nextLive(lane.floor); n < lane.tail; n = lane.nextLive(n + 1)) {
                 count++;
             }
