@@ -150,6 +150,8 @@ abstract class ActiveMqClientCases extends JmsCases {
         assertThat(expect(session.createConsumer(queue), "next").getJMSRedelivered()).isFalse();
         Message dead = expect(deadLetters("text"), name);
         assertThat(((ActiveMQMessage) dead).getOriginalDestination()).isEqualTo(queue);
+        assertThat(dead.getStringProperty("dlqDeliveryFailureCause"))
+                .startsWith("java.lang.Throwable: ");
     }
 
     private MessageConsumer deadLetters(String field) throws JMSException {
@@ -166,7 +168,9 @@ abstract class ActiveMqClientCases extends JmsCases {
         sendAndAwaitExpiry(session, queue, DeliveryMode.PERSISTENT);
         send(session, queue, "fresh");
         expect(session.createConsumer(queue), "fresh");
-        assertThat(expect(deadLetters("JMSType"), "expired 2").getJMSExpiration()).isZero();
+        Message dead = expect(deadLetters("JMSType"), "expired 2");
+        assertThat(dead.getJMSExpiration()).isZero();
+        assertThat(dead.getStringProperty("dlqDeliveryFailureCause")).contains("Expired");
     }
 
     @Test
@@ -259,5 +263,89 @@ abstract class ActiveMqClientCases extends JmsCases {
             }
             assertThat(expect(consumer, "soon", "soon", "soon").getJMSDestination()).isEqualTo(to);
         }
+    }
+
+    @Test
+    void receivedMessageEqualsTheSentOneAndKeepsCcAndBcc() throws Exception {
+        Session session = session();
+        Queue queue = session.createQueue(name);
+        Message sent = session.createTextMessage("a");
+        sent.setStringProperty("CC", "DE");
+        sent.setIntProperty("BCC", 7);
+        session.createProducer(queue).send(sent);
+        Message received = receive(session.createConsumer(queue, "CC = 'DE' AND BCC = 7"));
+        assertThat(received).isEqualTo(sent).hasSameHashCodeAs(sent);
+        assertThat(received.getIntProperty("BCC")).isEqualTo(7);
+    }
+
+    @Test
+    void browserSeesPrefetchedMessagesUntilTheyAreAcked() throws Exception {
+        Session session = session("prefetchPolicy.queuePrefetch=2", Session.CLIENT_ACKNOWLEDGE);
+        Queue queue = session.createQueue(name);
+        send(session, queue, "a", "b", "c", "d");
+        Message first = expect(session.createConsumer(queue), "a");
+        assertThat(browse(session().createBrowser(queue))).containsExactly("a", "b", "c", "d");
+        first.acknowledge();
+        assertThat(browse(session.createBrowser(queue))).containsExactly("b", "c", "d");
+    }
+
+    @Test
+    void compositeSendReachesEveryPart() throws Exception {
+        Session session = session();
+        MessageConsumer subscriber = session.createConsumer(session.createTopic(name));
+        send(session, session.createQueue("%s.a,%s.b,topic://%s".formatted(name, name, name)), "x");
+        expect(subscriber, "x");
+        expect(
+                session.createConsumer(session.createQueue(name + ".a,%s.b".formatted(name))),
+                "x",
+                "x");
+    }
+
+    @Test
+    void queueWildcardKeepsTheOrderOfEachQueue() throws Exception {
+        Session sender = session(Session.SESSION_TRANSACTED);
+        List<Queue> queues =
+                List.of(sender.createQueue(name + ".a"), sender.createQueue(name + ".b"));
+        Queue wildcard = sender.createQueue(name + ".*");
+        send(sender, sender.createQueue(name + ".no.match"), "other");
+        for (int prefetch : List.of(0, 1, 7)) {
+            for (Queue queue : queues) {
+                send(sender, queue, numbers(12));
+            }
+            sender.commit();
+            try (Session session =
+                    session("prefetchPolicy.all=" + prefetch, Session.SESSION_TRANSACTED)) {
+                MessageConsumer consumer = session.createConsumer(wildcard);
+                int[] next = new int[2];
+                for (int n = 0; n < 24; n++) {
+                    Message message = receive(consumer);
+                    assertThat(text(message))
+                            .isEqualTo("" + next[queues.indexOf(message.getJMSDestination())]++);
+                    assertThat(message.getJMSRedelivered()).isFalse();
+                    if (n % 4 == 3) {
+                        session.commit();
+                    }
+                }
+                assertThat(consumer.receiveNoWait()).isNull();
+            }
+        }
+    }
+
+    @Test
+    void queueWildcardFindsLaterQueues() throws Exception {
+        Session session = session();
+        MessageConsumer consumer = session.createConsumer(session.createQueue(name + ".>"));
+        send(session, session.createQueue(name + ".a.b"), "x");
+        expect(consumer, "x");
+    }
+
+    @Test
+    void virtualTopicQueueMayHaveAWildcard() throws Exception {
+        Session session = session();
+        MessageConsumer consumer =
+                session.createConsumer(
+                        session.createQueue("Consumer.A.VirtualTopic." + name + ".>"));
+        send(session, session.createTopic("VirtualTopic." + name + ".a"), "x");
+        expect(consumer, "x");
     }
 }

@@ -160,4 +160,23 @@ class OpenWireDuplicateTest extends JmsTestBase {
         connection.close();
         assertThat(browse(session().createBrowser(queue))).isEmpty();
     }
+
+    @Test
+    void copiesOfOneMessageAreAllDelivered() throws Exception {
+        Session plain = session();
+        MessageConsumer subscriber =
+                plain.createConsumer(plain.createTopic(name + ".*?consumer.prefetchSize=1"));
+        send(plain, plain.createTopic(name + ".a," + name + ".b"), "x", "y");
+        expect(subscriber, "x", "x", "y", "y");
+    }
+
+    @Test
+    void wildcardBrowserListsEachMessageOnce() throws Exception {
+        Session plain = session();
+        Queue wildcard = plain.createQueue(name + ".*?consumer.prefetchSize=2");
+        assertThat(browse(plain.createBrowser(wildcard))).isEmpty();
+        send(plain, plain.createQueue(name + ".a," + name + ".b"), "x", "y", "z");
+        assertThat(browse(plain.createBrowser(wildcard)))
+                .containsExactly("x", "y", "z", "x", "y", "z");
+    }
 }

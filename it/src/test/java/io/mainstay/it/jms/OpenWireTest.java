@@ -139,9 +139,7 @@ class OpenWireTest extends ActiveMqClientCases {
     void unsupportedFeaturesAreRejectedByName() throws Exception {
         Session session = session();
         Queue queue = session.createQueue(name);
-        assertThatThrownBy(() -> send(session, session.createQueue("a,b"), "a"))
-                .hasMessageContaining("Composite");
-        assertThatThrownBy(() -> session.createConsumer(session.createQueue("a.>")))
+        assertThatThrownBy(() -> send(session, session.createQueue("a,b.>"), "a"))
                 .hasMessageContaining("wildcard");
         assertThatThrownBy(
                         () ->

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param credited whether each delivery needs [credit][QueueConsumer#setCredit], which starts at 0. The prefetch limit and the window apply as well
 /// @param selector the text of a valid [MessageSelector]; empty for all messages
 /// @param grouped whether messages with the same [#GROUP_HEADER] go to one such consumer, in order. Has no effect on streams and browsers
-/// @param browsing whether the consumer receives each ready message once without taking it. Its deliveries need no settlement, and only credit and the window limit them
+/// @param browsing whether the consumer receives each ready or unacked message once without taking it. Its deliveries need no settlement, and only credit and the window limit them
 /// @param singleActive whether the first such consumer receives all messages, while the queue's other consumers stand by
 @Encoded
 public record ConsumerOptions(

@@ -2,6 +2,8 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.FieldTable;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -19,10 +21,26 @@ public record JmsDestination(Kind kind, String name) {
     private static final Pattern STOMP_QUEUE_PREFIX = Pattern.compile("^(/amq)?/queue/");
 
     public enum Kind {
-        QUEUE,
-        TOPIC,
-        TEMP_QUEUE,
-        TEMP_TOPIC
+        QUEUE("queue://"),
+        TOPIC("topic://"),
+        TEMP_QUEUE("temp-queue://"),
+        TEMP_TOPIC("temp-topic://");
+
+        private final String prefix;
+
+        Kind(String prefix) {
+            this.prefix = prefix;
+        }
+    }
+
+    /// Parses a [#qualifiedName]. Returns `null` if the text has no prefix.
+    public static @Nullable JmsDestination ofQualifiedName(String text) {
+        for (Kind kind : Kind.values()) {
+            if (text.startsWith(kind.prefix) && text.length() > kind.prefix.length()) {
+                return new JmsDestination(kind, text.substring(kind.prefix.length()));
+            }
+        }
+        return null;
     }
 
     public boolean isTopic() {
@@ -92,13 +110,8 @@ public record JmsDestination(Kind kind, String name) {
     }
 
     /// Returns the name with ActiveMQ's prefix, as selectors see it.
-    String qualifiedName() {
-        return switch (kind) {
-            case QUEUE -> "queue://" + name;
-            case TOPIC -> "topic://" + name;
-            case TEMP_QUEUE -> "temp-queue://" + name;
-            case TEMP_TOPIC -> "temp-topic://" + name;
-        };
+    public String qualifiedName() {
+        return kind.prefix + name;
     }
 
     /// Returns the destination that a queue stands for.

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.client;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -150,6 +151,17 @@ public final class ClientConsumer {
             handle().settle(ranges.toLongArray(), settlement);
         }
         return found;
+    }
+
+    /// Adds headers to an unacked delivery before it is settled; see [QueueConsumer#annotate].
+    ///
+    /// @return false if the cluster is not finalized
+    public boolean annotate(long tag, FieldTable headers) {
+        if (client.messaging().formatLevel() < FormatLevel.V0_4) {
+            return false;
+        }
+        table.sequenceOf(tag).ifPresent(sequence -> handle().annotate(sequence, headers));
+        return true;
     }
 
     boolean remove(long tag, boolean multiple, UnackedDeliveryTable.RemovalListener removed) {

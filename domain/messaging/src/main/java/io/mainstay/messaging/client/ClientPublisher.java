@@ -119,7 +119,6 @@ public final class ClientPublisher {
                 vhost,
                 rules.requireExchange(vhost, message.exchange(), message.routingKey()),
                 message,
-                message.decodedProperties(),
                 targets);
         return targets;
     }

@@ -9,6 +9,7 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Handles transactional (half) messages, whose delivery depends on the publisher's own local
@@ -92,7 +93,7 @@ public final class HeldPublishHandler<E extends Exception> {
         // The status check is published through the default exchange.
         client.permissions().checkExchange(Operation.WRITE, "");
         FieldTable headers = properties.headers();
-        if (headers.get("CC") != null || headers.get("BCC") != null) {
+        if (headers.get("CC") instanceof List || headers.get("BCC") instanceof List) {
             throw errors.create(
                     ClientErrors.Kind.INVALID,
                     "a message with %s must not have a CC or BCC header".formatted(HOLD));

@@ -61,7 +61,31 @@ public final class PublishRules<E extends Exception> {
             MessageProperties properties,
             List<QueueView> targets)
             throws E {
-        List<String> routingKeys = extraRoutingKeys(properties);
+        routeWithKeys(vhost, exchange, message, extraRoutingKeys(properties, true), targets);
+    }
+
+    /// For the protocols in which a `CC` or `BCC` that is no list is an ordinary property.
+    void route(
+            VhostView vhost,
+            ExchangeView exchange,
+            ComposedMessage message,
+            List<QueueView> targets)
+            throws E {
+        routeWithKeys(
+                vhost,
+                exchange,
+                message,
+                extraRoutingKeys(message.decodedProperties(), false),
+                targets);
+    }
+
+    private <M extends OutgoingMessage & RoutedMessage> void routeWithKeys(
+            VhostView vhost,
+            ExchangeView exchange,
+            M message,
+            List<String> routingKeys,
+            List<QueueView> targets)
+            throws E {
         if (routingKeys.isEmpty()) {
             vhost.route(exchange, message.routingKey(), message, targets);
         } else {
@@ -180,7 +204,8 @@ public final class PublishRules<E extends Exception> {
     }
 
     /// Returns the additional routing keys from the CC and BCC headers.
-    private List<String> extraRoutingKeys(MessageProperties properties) throws E {
+    private List<String> extraRoutingKeys(MessageProperties properties, boolean requiresLists)
+            throws E {
         if (!properties.has(Property.HEADERS)) {
             return List.of();
         }
@@ -191,8 +216,12 @@ public final class PublishRules<E extends Exception> {
             return List.of();
         }
         List<String> keys = new ArrayList<>();
-        addRoutingKeys(CC, cc, keys);
-        addRoutingKeys(BCC, bcc, keys);
+        if (requiresLists || cc instanceof List) {
+            addRoutingKeys(CC, cc, keys);
+        }
+        if (requiresLists || bcc instanceof List) {
+            addRoutingKeys(BCC, bcc, keys);
+        }
         return keys;
     }
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// Stores a channel's unacked deliveries by delivery tag. Confined to the event loop.
@@ -199,5 +200,12 @@ public final class UnackedDeliveryTable {
             }
         }
         return all;
+    }
+
+    OptionalLong sequenceOf(long tag) {
+        int at = find(tag);
+        return at < 0 || sources[at] == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(sequences[at]);
     }
 }

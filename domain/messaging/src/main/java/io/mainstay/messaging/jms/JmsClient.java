@@ -15,6 +15,7 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +96,11 @@ public final class JmsClient {
         return isReady(destination)
                 ? CompletableFuture.completedFuture(null)
                 : resolve(destination.routingKey()).thenAccept(_ -> {});
+    }
+
+    public CompletableFuture<Void> prepareAll(List<JmsDestination> destinations) {
+        return CompletableFuture.allOf(
+                destinations.stream().map(this::prepare).toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<QueueView> resolve(String name) {

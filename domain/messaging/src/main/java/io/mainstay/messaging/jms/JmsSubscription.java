@@ -30,6 +30,10 @@ public record JmsSubscription(
         selector = selector == null || selector.isBlank() ? null : selector;
     }
 
+    JmsSubscription withDestination(JmsDestination other) {
+        return new JmsSubscription(other, name, durable, shared, global, selector, noLocal);
+    }
+
     /// Whether it has a queue that ends with its one consumer.
     boolean isPrivate() {
         return destination.isTopic() && !durable && !shared;

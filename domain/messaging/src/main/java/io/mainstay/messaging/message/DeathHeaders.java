@@ -89,6 +89,12 @@ public final class DeathHeaders {
         return found;
     }
 
+    /// Removes `CC` and `BCC`, unless they are ordinary properties.
+    public static FieldTable withoutExtraRoutingKeys(FieldTable headers) {
+        FieldTable rest = headers.get("CC") instanceof List ? headers.without("CC") : headers;
+        return rest.get("BCC") instanceof List ? rest.without("BCC") : rest;
+    }
+
     /// Returns the additional routing keys in the header `name` (CC or BCC).
     public static List<String> extraRoutingKeys(FieldTable headers, String name) {
         List<String> keys = new ArrayList<>();

@@ -38,6 +38,13 @@ public record FieldTable(Map<String, Object> values) {
         return new FieldTable(copy);
     }
 
+    /// Returns a copy with the other table's values added or replaced.
+    public FieldTable withAll(FieldTable other) {
+        Map<String, Object> copy = new LinkedHashMap<>(values);
+        copy.putAll(other.values);
+        return new FieldTable(copy);
+    }
+
     public FieldTable without(String name) {
         Map<String, Object> copy = new LinkedHashMap<>(values);
         copy.remove(name);

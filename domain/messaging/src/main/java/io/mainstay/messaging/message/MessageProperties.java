@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /// The AMQP basic properties of a message, decoded lazily from their encoded bytes.
@@ -157,7 +158,7 @@ public final class MessageProperties {
     /// Returns the bytes that a queue stores. BCC is kept and flagged, because a dead-lettered or
     /// delayed message is later routed by it again.
     public ByteBuffer stored() {
-        if (!has(Property.HEADERS) || headers().get(BCC) == null) {
+        if (!has(Property.HEADERS) || !(headers().get(BCC) instanceof List)) {
             return bytes();
         }
         ByteBuffer flagged = ByteBuffer.allocate(bytes.limit()).put(bytes.slice()).flip();
@@ -165,7 +166,7 @@ public final class MessageProperties {
     }
 
     public MessageProperties withoutBcc() {
-        return headers().get(BCC) == null ? this : withHeaders(headers().without(BCC));
+        return headers().get(BCC) instanceof List ? withHeaders(headers().without(BCC)) : this;
     }
 
     public boolean has(Property property) {

@@ -110,6 +110,25 @@ public final class StoredMessage {
         }
     }
 
+    /// Returns a copy in which these headers are added or replaced.
+    public StoredMessage withAddedHeaders(FieldTable added) {
+        try {
+            MessageProperties old = MessageProperties.ofStored(storedProperties());
+            ByteBuffer properties = old.withHeaders(old.headers().withAll(added)).stored();
+            ByteBuffer copy =
+                    ByteBuffer.allocate(
+                            propertiesPosition
+                                    + Integer.BYTES
+                                    + properties.remaining()
+                                    + bodyBytes());
+            copy.put(bytes.slice(0, propertiesPosition)).putInt(properties.remaining());
+            return new StoredMessage(copy.put(properties.duplicate()).put(body()).flip());
+        } catch (FieldTableException cause) {
+            throw new IllegalStateException(
+                    "Cannot decode the properties of a stored message", cause);
+        }
+    }
+
     public static void write(FieldWriter out, StoredMessage message) {
         out.slice(message.bytes());
     }

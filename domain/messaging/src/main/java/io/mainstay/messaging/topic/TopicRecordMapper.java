@@ -64,7 +64,7 @@ final class TopicRecordMapper {
                         (name, value) -> {
                             if (!name.equals(KEY_HEADER)
                                     && !name.equals(NO_VALUE_HEADER)
-                                    && !name.equals(BCC)) {
+                                    && !(name.equals(BCC) && value instanceof List)) {
                                 converted.add(new Header(name, toBytes(value)));
                             }
                         });

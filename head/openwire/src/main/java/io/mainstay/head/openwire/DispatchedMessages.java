@@ -5,6 +5,8 @@ import io.mainstay.head.openwire.wire.OpenWireMessageId;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
 import io.mainstay.head.openwire.wire.OpenWireRequest.AckType;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.client.ClientConsumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,14 @@ final class DispatchedMessages {
             OpenWireMessageId.Key key,
             int idHash,
             long dispatchNumber,
+            ClientConsumer source,
             long tag,
-            boolean redelivered) {}
+            boolean redelivered) {
+
+        void settle(Settlement settlement) {
+            source.settle(tag, false, settlement);
+        }
+    }
 
     private final Map<OpenWireMessageId.Key, Entry> replayed = new LinkedHashMap<>();
     private final Map<OpenWireMessageId.Key, Entry> dispatched = new LinkedHashMap<>();
@@ -44,13 +52,14 @@ final class DispatchedMessages {
 
     private final Map<Long, List<Entry>> ackedByTransaction = new HashMap<>();
 
-    void add(OpenWireMessage message, long tag) {
+    void add(OpenWireMessage message, ClientConsumer source, long tag) {
         OpenWireMessageId id = message.id();
         Entry entry =
                 new Entry(
                         id.key(),
                         Objects.hashCode(id.text()),
                         id.dispatchNumber(),
+                        source,
                         tag,
                         message.redeliveries() > 0);
         dispatched.put(entry.key, entry);
@@ -116,10 +125,10 @@ final class DispatchedMessages {
         for (Iterator<Entry> entries = inOrder().iterator();
                 entries.hasNext() && range.size() < maxCount; ) {
             Entry entry = entries.next();
-            if (first == null || !range.isEmpty() || entry.tag == first.tag) {
+            if (first == null || !range.isEmpty() || entry.dispatchNumber == first.dispatchNumber) {
                 range.add(entry);
             }
-            if (entry.tag == last.tag) {
+            if (entry.dispatchNumber == last.dispatchNumber) {
                 return range;
             }
         }

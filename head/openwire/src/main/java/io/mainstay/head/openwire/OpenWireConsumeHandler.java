@@ -65,7 +65,7 @@ final class OpenWireConsumeHandler {
 
     private void check(ConsumerInfo info) throws ClientException {
         OpenWireRules.checkCount(consumers.size(), "consumers");
-        OpenWireRules.checkDestination(info.destination(), true);
+        OpenWireRules.checkParts(info.destination(), true);
         if (info.retroactive() && info.destination().isTopic()) {
             throw OpenWireRules.unsupported("consumer.retroactive");
         }

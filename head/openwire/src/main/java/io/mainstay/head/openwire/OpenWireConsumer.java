@@ -1,7 +1,6 @@
 package io.mainstay.head.openwire;
 
 import io.mainstay.head.openwire.wire.OpenWireFrameWriter;
-import io.mainstay.head.openwire.wire.OpenWireId;
 import io.mainstay.head.openwire.wire.OpenWireMessage;
 import io.mainstay.head.openwire.wire.OpenWireMessageId;
 import io.mainstay.head.openwire.wire.OpenWireRequest;
@@ -10,21 +9,23 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
-import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientTransaction;
+import io.mainstay.messaging.jms.JmsConsumer;
 import io.mainstay.messaging.jms.JmsSubscription;
+import io.mainstay.messaging.message.MessageProperties;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +33,10 @@ import java.util.function.LongSupplier;
 
 /// One consumer or browser: turns its prefetch and pulls into credit, deliveries into dispatches,
 /// and acks into settlements. Confined to the event loop.
-final class OpenWireConsumer implements ClientConsumer.Listener {
+final class OpenWireConsumer implements JmsConsumer.Listener {
 
     /// Credit is returned in batches of this fraction of the prefetch.
     private static final int CREDIT_BATCHES = 8;
-
-    private static final int MAX_RENAMED = 1_024;
 
     /// Part of the cause with which a `failover:` client rejects a message that it has seen before.
     private static final String DUPLICATE_CAUSE = "Suppressing duplicate delivery";
@@ -48,12 +47,12 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private final LongSupplier dispatchNumbers;
     private final DispatchedMessages messages = new DispatchedMessages();
 
-    /// The keys of messages that get another key at their next dispatch.
-    private final LinkedHashSet<OpenWireMessageId.Key> renamed = new LinkedHashSet<>();
+    private final DispatchKeys keys;
+    private final JmsConsumer queues;
 
-    private @Nullable ClientConsumer source;
-    private String producerName = "";
-    private Settlement rejection = Settlement.REJECT;
+    /// The results of [#prepareReject].
+    private final Map<ClientConsumer, Settlement> rejections = new HashMap<>();
+
     private int prefetch;
     private int credit;
 
@@ -63,6 +62,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private long browsedAndAcked;
     private boolean browsePaused;
     private boolean stopped;
+    private boolean hasQueuePart;
 
     /// Whether the consumer has acked in a transaction on this socket.
     private boolean transacted;
@@ -84,6 +84,10 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         this.info = info;
         this.advisor = advisor;
         this.dispatchNumbers = dispatchNumbers;
+        this.keys = new DispatchKeys(messages, context.responder().isFaultTolerant());
+        this.queues =
+                new JmsConsumer(
+                        context.client(), context.jms(), subscription(), info.browser(), this);
     }
 
     ConsumerInfo info() {
@@ -101,48 +105,31 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                 info.noLocal());
     }
 
-    private ClientConsumer source() {
-        return Objects.requireNonNull(source);
+    CompletableFuture<Void> start() throws ClientException {
+        return queues.start(context.socket().channel().eventLoop())
+                .thenRun(() -> setPrefetch(info.prefetch()));
     }
 
-    CompletableFuture<Void> start() {
-        return context.jms()
-                .subscribe(subscription())
-                .thenCompose(this::consume)
-                .thenAccept(
-                        started -> {
-                            source = started;
-                            producerName = "ID:queue-" + started.queue().id();
-                            setPrefetch(info.prefetch());
-                        });
-    }
-
-    private CompletableFuture<ClientConsumer> consume(QueueView queue) {
-        boolean isQueue = !info.destination().isTopic();
+    @Override
+    public ConsumerSpec specFor(JmsSubscription part) {
+        boolean isQueue = !part.destination().isTopic();
+        hasQueuePart |= isQueue;
         String selector = isQueue && info.selector() != null ? info.selector() : "";
-        ConsumerSpec spec =
-                new ConsumerSpec(
-                                info.id().session() + ":" + info.id().value(),
-                                false,
-                                false,
-                                0,
-                                info.priority(),
-                                null,
-                                new StreamOffset.Next())
-                        .withOptions(
-                                new ConsumerOptions(
-                                        true,
-                                        selector,
-                                        isQueue,
-                                        info.browser(),
-                                        isQueue && info.exclusive() && !info.browser()));
-        return context.client()
-                .consume(queue, spec, this)
-                .exceptionallyCompose(
-                        failure ->
-                                context.jms()
-                                        .release(subscription(), queue)
-                                        .thenCompose(_ -> CompletableFuture.failedFuture(failure)));
+        return new ConsumerSpec(
+                        info.id().session() + ":" + info.id().value(),
+                        false,
+                        false,
+                        0,
+                        info.priority(),
+                        null,
+                        new StreamOffset.Next())
+                .withOptions(
+                        new ConsumerOptions(
+                                true,
+                                selector,
+                                isQueue,
+                                info.browser(),
+                                isQueue && info.exclusive() && !info.browser()));
     }
 
     void setPrefetch(int size) {
@@ -157,7 +144,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         }
         credit = wanted;
         browsePaused = info.browser();
-        source().handle().setCredit(wanted, info.browser() ? this::onBrowseDrained : null);
+        queues.setCredit(wanted, info.browser() ? this::onBrowseDrained : null);
     }
 
     private void onBrowseDrained() {
@@ -182,7 +169,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
             drainPull();
             return;
         }
-        source().handle().setCredit(1, null);
+        queues.setCredit(1, null);
         if (timeoutMs > 0) {
             pullTimer =
                     context.socket()
@@ -201,15 +188,14 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
 
     private void drainPull() {
         long pull = pullCount;
-        source().handle()
-                .setCredit(
-                        1,
-                        () -> {
-                            if (pull == pullCount) {
-                                credit = 0;
-                                dispatchNothing();
-                            }
-                        });
+        queues.setCredit(
+                1,
+                () -> {
+                    if (pull == pullCount) {
+                        credit = 0;
+                        dispatchNothing();
+                    }
+                });
     }
 
     private void endPull() {
@@ -227,7 +213,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     }
 
     @Override
-    public void onDelivery(ClientConsumer from, long tag, Delivery delivery) {
+    public void onDelivery(JmsConsumer.Source from, long tag, Delivery delivery) {
         if (stopped) {
             return;
         }
@@ -235,14 +221,19 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         credit = Math.max(0, credit - 1);
         long number = info.browser() ? ++browsed : dispatchNumbers.getAsLong();
         lastDispatch = number;
-        OpenWireMessageId.Key key = keyOf(delivery, 0);
-        if (renamed.remove(key) || messages.contains(key)) {
-            key = keyOf(delivery, number);
-        }
+        MessageProperties properties = delivery.message().decodeProperties();
+        OpenWireMessageId.Key key =
+                keys.next(properties, from.consumer().queue().id(), delivery.sequence(), number);
+        JmsDestination part = from.subscription().destination();
         OpenWireMessage message =
-                OpenWireDeliveryMapper.toMessage(delivery, info.destination(), key, number);
+                OpenWireDeliveryMapper.toMessage(
+                        delivery,
+                        properties,
+                        OpenWireDeliveryMapper.isUsable(part) ? part : info.destination(),
+                        key,
+                        number);
         if (!info.browser()) {
-            messages.add(message, tag);
+            messages.add(message, from.consumer(), tag);
         }
         if (message.replyTo() != null && message.replyTo().isTemporary()) {
             advisor.announce(message.replyTo());
@@ -254,18 +245,9 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
                                 .dispatch(info, message, null));
     }
 
-    /// Identifies a message by its position in the queue, which is the same on every node. Its own
-    /// id may be absent or repeated. Clients keep a bitmap of recent sequences, so the priority in
-    /// the high bits becomes part of the producer.
-    private OpenWireMessageId.Key keyOf(Delivery delivery, long variant) {
-        return new OpenWireMessageId.Key(
-                new OpenWireId(producerName, delivery.sequence() >>> Integer.SIZE, variant),
-                delivery.sequence() & 0xffff_ffffL);
-    }
-
     /// A client cannot resubscribe a single consumer, but it does recover a connection.
     @Override
-    public void onEnded(ClientConsumer ended, ClientException reason) {
+    public void onEnded(ClientException reason) {
         if (!stopped) {
             stop();
             context.socket().fail(reason);
@@ -283,16 +265,14 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         } else if (isDuplicate(ack)
                 && (transacted || transactions.mayBeOpenIn(info.id().session()))
                 && messages.holdSuspectedDuplicate(ack.last())) {
-            context.socket()
-                    .await(context.jms().prepareReject(source().queue()), _ -> repeatPull(ack));
+            context.socket().await(prepareReject(), _ -> repeatPull(ack));
         } else if (ack.type() == AckType.POISON
                 || ack.type() == AckType.EXPIRED
                         && ack.transaction() == OpenWireRequest.NO_TRANSACTION) {
             context.socket()
                     .await(
-                            context.jms().prepareReject(source().queue()),
-                            prepared -> {
-                                rejection = prepared;
+                            prepareReject(),
+                            _ -> {
                                 settle(ack);
                                 if (isDuplicate(ack)) {
                                     repeatPull(ack);
@@ -315,7 +295,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         ClientTransaction transaction = context.client().begin();
         try {
             for (DispatchedMessages.Entry entry : take(ack)) {
-                transaction.settle(source(), entry.tag(), false, Settlement.ACK);
+                transaction.settle(entry.source(), entry.tag(), false, Settlement.ACK);
             }
         } catch (ClientException limit) {
             transaction.rollback();
@@ -327,8 +307,20 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         return transaction.commit();
     }
 
+    private CompletableFuture<Void> prepareReject() {
+        rejections.clear();
+        CompletableFuture<Void> prepared = CompletableFuture.completedFuture(null);
+        for (JmsConsumer.Source source : queues.sources()) {
+            ClientConsumer consumer = source.consumer();
+            prepared =
+                    prepared.thenCompose(_ -> context.jms().prepareReject(consumer.queue()))
+                            .thenAccept(rejection -> rejections.put(consumer, rejection));
+        }
+        return prepared;
+    }
+
     private void settle(MessageAck ack) {
-        take(ack).forEach(entry -> source().settle(entry.tag(), false, settlementOf(ack, entry)));
+        take(ack).forEach(entry -> entry.settle(settlementOf(ack, entry)));
     }
 
     private void settleSkippedDuplicates(MessageAck later) {
@@ -343,7 +335,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     private void settleDuplicatesBefore(long dispatchNumber) {
         for (DispatchedMessages.Entry entry :
                 messages.removeSuspectedDuplicatesBefore(dispatchNumber)) {
-            source().settle(entry.tag(), false, transacted ? rename(entry) : dropDuplicate(entry));
+            entry.settle(transacted ? rename(entry) : dropDuplicate(entry));
         }
     }
 
@@ -351,8 +343,9 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
     /// not count it. A durable subscription keeps that range unacked.
     private List<DispatchedMessages.Entry> take(MessageAck ack) {
         boolean mayBeLazy = info.destination().isTopic() && ack.type() == AckType.STANDARD;
+        boolean mayDrop = info.subscription() == null && !hasQueuePart;
         List<DispatchedMessages.Entry> matched =
-                mayBeLazy && info.subscription() == null ? messages.span(ack) : messages.match(ack);
+                mayBeLazy && mayDrop ? messages.span(ack) : messages.match(ack);
         if (matched.isEmpty() && mayBeLazy && !messages.span(ack).isEmpty()) {
             messages.markReceivedUpTo(ack.last().dispatchNumber());
         } else if (matched.isEmpty()
@@ -369,25 +362,31 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         if (isDuplicate(ack)) {
             return dropDuplicate(entry);
         }
-        boolean failed = ack.type() == AckType.POISON || ack.type() == AckType.EXPIRED;
-        return failed ? rejection : Settlement.ACK;
+        return switch (ack.type()) {
+            case POISON -> reject(entry, ack.poisonCause());
+            case EXPIRED -> reject(entry, OpenWireDeliveryMapper.EXPIRED_CAUSE);
+            default -> Settlement.ACK;
+        };
+    }
+
+    private Settlement reject(DispatchedMessages.Entry entry, @Nullable String cause) {
+        if (cause != null) {
+            entry.source().annotate(entry.tag(), OpenWireDeliveryMapper.failureCause(cause));
+        }
+        return rejections.getOrDefault(entry.source(), Settlement.REJECT);
     }
 
     /// As in ActiveMQ, a suspected duplicate is dead-lettered, because the application may not have
     /// finished with the first delivery. It is renamed instead if it is no duplicate, or if
     /// rejecting would drop it.
     private Settlement dropDuplicate(DispatchedMessages.Entry entry) {
-        return entry.redelivered() && source().queue().settings().deadLetterExchange() != null
-                ? Settlement.REJECT
+        return entry.redelivered() && entry.source().queue().settings().deadLetterExchange() != null
+                ? reject(entry, DUPLICATE_CAUSE)
                 : rename(entry);
     }
 
-    /// Gives a message a key that the client has not seen, for its next dispatch.
     private Settlement rename(DispatchedMessages.Entry entry) {
-        renamed.add(entry.key());
-        if (renamed.size() > MAX_RENAMED) {
-            renamed.removeFirst();
-        }
+        keys.rename(entry.key());
         return Settlement.RELEASE;
     }
 
@@ -405,7 +404,7 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
         for (DispatchedMessages.Entry entry : matched) {
             if (!transaction
                     .work()
-                    .settle(source(), entry.tag(), false, settlementOf(ack, entry))) {
+                    .settle(entry.source(), entry.tag(), false, settlementOf(ack, entry))) {
                 throw unmatched(ack);
             }
             messages.addToTransaction(ack.transaction(), entry);
@@ -421,28 +420,18 @@ final class OpenWireConsumer implements ClientConsumer.Listener {
 
     void stop() {
         stopped = true;
+        queues.stop();
         endPull();
     }
 
     /// Returns the unacked messages. Only those that the application has seen count as delivered.
     CompletableFuture<Void> close(long lastDelivered) {
         stop();
-        ClientConsumer closing = source();
-        return closing.cancel()
-                .thenCompose(
-                        _ -> {
-                            settleDuplicatesBefore(Long.MAX_VALUE);
-                            messages.markReceivedUpTo(lastDelivered);
-                            messages.received()
-                                    .forEach(
-                                            entry ->
-                                                    closing.settle(
-                                                            entry.tag(),
-                                                            false,
-                                                            Settlement.REQUEUE));
-                            closing.settle(0, true, Settlement.RELEASE);
-                            return closing.close();
-                        })
-                .thenCompose(_ -> context.jms().release(subscription(), closing.queue()));
+        return queues.close(
+                () -> {
+                    settleDuplicatesBefore(Long.MAX_VALUE);
+                    messages.markReceivedUpTo(lastDelivered);
+                    messages.received().forEach(entry -> entry.settle(Settlement.REQUEUE));
+                });
     }
 }

@@ -7,6 +7,7 @@ import io.mainstay.head.openwire.wire.OpenWireValues;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.message.BodyType;
+import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageHeaders;
@@ -31,16 +32,31 @@ final class OpenWireDeliveryMapper {
                     DelayHeader.NAME,
                     "x-death");
 
+    private static final String FAILURE_CAUSE = "dlqDeliveryFailureCause";
+
+    /// ActiveMQ stores the string form of an exception, which always has this class.
+    private static final String CAUSE_PREFIX = "java.lang.Throwable: ";
+
+    private static final int MAX_CAUSE_LENGTH = 4_096;
+    static final String EXPIRED_CAUSE = "Message Expired";
+
     private OpenWireDeliveryMapper() {}
+
+    /// Returns the header that says why a message was dead-lettered.
+    static FieldTable failureCause(String cause) {
+        return FieldTable.EMPTY.with(
+                FAILURE_CAUSE,
+                CAUSE_PREFIX + cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH)));
+    }
 
     /// @param subscribed the destination of the consumer
     static OpenWireMessage toMessage(
             Delivery delivery,
+            MessageProperties properties,
             JmsDestination subscribed,
             OpenWireMessageId.Key key,
             long dispatchNumber) {
         StoredMessage stored = delivery.message();
-        MessageProperties properties = stored.decodeProperties();
         FieldTable headers = properties.headers();
         BodyType type =
                 properties.contentEncoding() == null
@@ -102,6 +118,15 @@ final class OpenWireDeliveryMapper {
                                 visible.put(name, value);
                             }
                         });
+        if (headers.get("x-death") != null
+                && headers.get("x-last-death-reason") instanceof String reason) {
+            visible.putIfAbsent(
+                    FAILURE_CAUSE,
+                    CAUSE_PREFIX
+                            + (reason.equals(DeadLetterReason.EXPIRED.headerValue())
+                                    ? EXPIRED_CAUSE
+                                    : reason));
+        }
         return visible.isEmpty() ? null : OpenWireValues.encodeMap(visible);
     }
 }

@@ -3,8 +3,11 @@ package io.mainstay.head.openwire;
 import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.DestinationSyntax;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.netty.buffer.ByteBufUtil;
+
+import java.util.List;
 
 /// Rejects, by name, the features of ActiveMQ that are not supported.
 final class OpenWireRules {
@@ -13,6 +16,16 @@ final class OpenWireRules {
     private static final int MAX_OBJECTS = 4_096;
 
     private OpenWireRules() {}
+
+    /// Returns the parts of a destination that may be composite.
+    static List<JmsDestination> checkParts(JmsDestination destination, boolean forConsumer)
+            throws ClientException {
+        List<JmsDestination> parts = DestinationSyntax.split(destination);
+        for (JmsDestination part : parts) {
+            checkDestination(part, forConsumer);
+        }
+        return parts;
+    }
 
     static void checkDestination(JmsDestination destination, boolean forConsumer)
             throws ClientException {
@@ -24,24 +37,20 @@ final class OpenWireRules {
                     ClientErrors.Kind.NOT_FOUND, "A destination name must have 1 to 255 bytes");
         }
         if (name.indexOf(',') >= 0) {
-            throw unsupported("Composite destination '%s'".formatted(name));
+            throw unsupported(
+                    "Creating or deleting the composite destination '%s'".formatted(name));
         }
         if (name.startsWith("ActiveMQ.Advisory.")
                 || name.startsWith("ActiveMQ.Statistics.")
                 || name.startsWith("ActiveMQ.Scheduler.")) {
             throw unsupported("Management destination '%s'".formatted(name));
         }
-        boolean isTopicFilter = forConsumer && destination.isTopic();
-        if (isTopicFilter && hasWord(name, "#")) {
+        if (forConsumer && destination.isTopic() && DestinationSyntax.hasWord(name, "#")) {
             throw unsupported("The word # in topic '%s'".formatted(name));
         }
-        if (!isTopicFilter && (hasWord(name, "*") || hasWord(name, ">"))) {
-            throw unsupported("A wildcard outside a topic subscription ('%s')".formatted(name));
+        if (!forConsumer && DestinationSyntax.hasWildcard(name)) {
+            throw unsupported("A wildcard outside a consumer ('%s')".formatted(name));
         }
-    }
-
-    private static boolean hasWord(String name, String word) {
-        return name.contains(word) && ("." + name + ".").contains("." + word + ".");
     }
 
     static void checkCount(int existing, String objects) throws ClientException {

@@ -18,6 +18,7 @@ import io.mainstay.messaging.client.ClientTransaction;
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,18 +46,19 @@ final class OpenWireSendHandler {
     }
 
     CompletableFuture<?> addProducer(ProducerInfo info) throws ClientException {
-        JmsDestination destination = info.destination();
-        if (destination != null) {
-            OpenWireRules.checkDestination(destination, false);
+        List<JmsDestination> parts =
+                info.destination() instanceof JmsDestination named
+                        ? OpenWireRules.checkParts(named, false)
+                        : List.of();
+        for (JmsDestination destination : parts) {
             context.client().permissions().checkExchange(Operation.WRITE, destination.exchange());
         }
         if (info.windowBytes() > 0) {
             OpenWireRules.checkCount(producersWithWindow.size(), "producers with a window");
             producersWithWindow.add(info.id());
         }
-        return destination == null || destination.isTemporary()
-                ? CompletableFuture.completedFuture(null)
-                : context.jms().prepare(destination);
+        return context.jms()
+                .prepareAll(parts.stream().filter(part -> !part.isTemporary()).toList());
     }
 
     void removeProducer(OpenWireId id) {
@@ -69,14 +71,15 @@ final class OpenWireSendHandler {
 
     void send(OpenWireRequest request, Send send) {
         try {
-            JmsDestination destination = send.message().destination();
-            OpenWireRules.checkDestination(destination, false);
             OpenWireSendMapper mapper = new OpenWireSendMapper(context, send.message());
-            if (context.jms().isReady(destination) && !mapper.isScheduled()) {
+            List<JmsDestination> parts = mapper.destinations();
+            if (parts.size() == 1
+                    && context.jms().isReady(parts.getFirst())
+                    && !mapper.isScheduled()) {
                 publish(request, send, mapper);
                 return;
             }
-            CompletableFuture<?> ready = context.jms().prepare(destination);
+            CompletableFuture<?> ready = context.jms().prepareAll(parts);
             if (mapper.isScheduled()) {
                 ready = ready.thenCompose(_ -> context.client().topology().enableScheduling());
             }
@@ -110,8 +113,8 @@ final class OpenWireSendHandler {
                         mapper,
                         false);
                 complete(request, send, null);
-            } else if (mapper.repeats() > 0) {
-                publishRepeated(request, send, mapper);
+            } else if (mapper.repeats() > 0 || mapper.destinations().size() > 1) {
+                publishCopies(request, send, mapper);
             } else {
                 publishOnce(request, send, mapper);
             }
@@ -123,17 +126,20 @@ final class OpenWireSendHandler {
     private static void addTo(
             ClientTransaction transaction, OpenWireSendMapper mapper, boolean mayBeResent)
             throws ClientException {
-        if (!mapper.isScheduled()) {
-            transaction.publish(mapper.compose(0, mayBeResent));
-            return;
-        }
-        for (int copy = 0; copy <= mapper.repeats(); copy++) {
-            transaction.schedule(mapper.compose(copy, mayBeResent));
+        for (JmsDestination destination : mapper.destinations()) {
+            for (int copy = 0; copy <= mapper.repeats(); copy++) {
+                ComposedMessage message = mapper.compose(destination, copy, mayBeResent);
+                if (mapper.isScheduled()) {
+                    transaction.schedule(message);
+                } else {
+                    transaction.publish(message);
+                }
+            }
         }
     }
 
     /// A transaction stores all copies or none, and limits their size.
-    private void publishRepeated(OpenWireRequest request, Send send, OpenWireSendMapper mapper)
+    private void publishCopies(OpenWireRequest request, Send send, OpenWireSendMapper mapper)
             throws ClientException {
         ClientTransaction copies = context.client().begin();
         try {
@@ -152,9 +158,10 @@ final class OpenWireSendHandler {
     private void publishOnce(OpenWireRequest request, Send send, OpenWireSendMapper mapper)
             throws ClientException {
         ClientPublisher publisher = context.client().publisher();
-        ComposedMessage message = mapper.compose(0, responder.isFaultTolerant());
+        JmsDestination destination = mapper.destinations().getFirst();
+        ComposedMessage message = mapper.compose(destination, 0, responder.isFaultTolerant());
         Consumer<ClientPublisher.Result> done =
-                result -> complete(request, send, failureOf(result, send.message().destination()));
+                result -> complete(request, send, failureOf(result, destination));
         if (mapper.isScheduled()) {
             publisher.schedule(message, done);
         } else {

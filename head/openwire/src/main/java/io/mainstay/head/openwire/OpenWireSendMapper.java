@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -36,6 +37,7 @@ final class OpenWireSendMapper {
 
     private final OpenWireContext context;
     private final OpenWireMessage message;
+    private final List<JmsDestination> destinations;
     private final Map<String, Object> properties;
 
     private final long delayMs;
@@ -46,6 +48,7 @@ final class OpenWireSendMapper {
     OpenWireSendMapper(OpenWireContext context, OpenWireMessage message) throws ClientException {
         this.context = context;
         this.message = message;
+        this.destinations = OpenWireRules.checkParts(message.destination(), false);
         try {
             properties = OpenWireValues.decodeMap(message.properties());
 
@@ -102,6 +105,10 @@ final class OpenWireSendMapper {
         }
     }
 
+    List<JmsDestination> destinations() {
+        return destinations;
+    }
+
     boolean isScheduled() {
         return delayMs > 0;
     }
@@ -111,14 +118,15 @@ final class OpenWireSendMapper {
         return repeats;
     }
 
+    /// @param destination one of the [#destinations]
     /// @param copy 0 to [#repeats]
     /// @param mayBeResent whether queues must recognize the message if it arrives again
-    ComposedMessage compose(int copy, boolean mayBeResent) throws ClientException {
-        JmsDestination destination = message.destination();
+    ComposedMessage compose(JmsDestination destination, int copy, boolean mayBeResent)
+            throws ClientException {
         long delay = delayMs + copy * periodMs;
         try {
             MessagePropertiesBuilder stored =
-                    commonProperties()
+                    commonProperties(destination)
                             .messageId(
                                     copy == 0 ? message.id().toString() : message.id() + "-" + copy)
                             .header(DelayHeader.NAME, delay > 0 ? delay : null);
@@ -130,14 +138,14 @@ final class OpenWireSendMapper {
                     body == null ? new byte[0] : body,
                     ttlMs,
                     mayBeResent && !properties.containsKey(PublishId.PUBLISHER_HEADER)
-                            ? publishId(copy)
+                            ? publishId(destination, copy)
                             : null);
         } catch (IllegalArgumentException tooLong) {
             throw invalid(tooLong);
         }
     }
 
-    private MessagePropertiesBuilder commonProperties() {
+    private MessagePropertiesBuilder commonProperties(JmsDestination destination) {
         MessagePropertiesBuilder stored = new MessagePropertiesBuilder();
         properties.forEach(stored::header);
         if (message.timestampMs() > 0) {
@@ -164,7 +172,7 @@ final class OpenWireSendMapper {
                         message.groupSequence() == 0 ? null : message.groupSequence())
                 .header(
                         MessageHeaders.ORIGIN,
-                        message.destination().isTopic() ? context.jms().origin() : null)
+                        destination.isTopic() ? context.jms().origin() : null)
                 .header(MessageHeaders.OPENWIRE, body == null ? NULL_TEXT : null);
     }
 
@@ -184,12 +192,13 @@ final class OpenWireSendMapper {
     }
 
     /// Includes the user, who could otherwise suppress the messages of another user's producer.
-    private PublishId publishId(int copy) {
+    private PublishId publishId(JmsDestination destination, int copy) {
         OpenWireMessageId.Key key = message.id().key();
         String publisher =
                 context.client().user().name()
                         + " "
                         + key.producer()
+                        + (destinations.size() > 1 ? "/" + destinations.indexOf(destination) : "")
                         + (repeats() > 0 ? ":" + key.sequence() : "");
         if (ByteBufUtil.utf8Bytes(publisher) > PublishId.MAX_PUBLISHER_BYTES) {
             publisher =

@@ -24,7 +24,7 @@ class DispatchedMessagesTest {
     @BeforeEach
     void dispatchFour() {
         for (int n = 1; n <= 4; n++) {
-            messages.add(OpenWireMessage.empty(JmsDestination.ofQueue("q"), current(n)), n);
+            messages.add(OpenWireMessage.empty(JmsDestination.ofQueue("q"), current(n)), null, n);
         }
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.head.stomp;
 
 import io.mainstay.head.stomp.StompDestination.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.DestinationSyntax;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Set;
 /// Reads a `destination` header as ActiveMQ does: a list of queues and topics, with wildcards.
 /// RabbitMQ's other forms are taken literally, so `/amq/queue/` reaches a queue of any name.
 final class ActiveMqDestinations {
-    private static final int MAX_DESTINATIONS = 64;
 
     private ActiveMqDestinations() {}
 
@@ -24,10 +24,10 @@ final class ActiveMqDestinations {
             return List.of(StompDestination.parse(text));
         }
         String[] parts = text.split(",", -1);
-        if (parts.length > MAX_DESTINATIONS) {
+        if (parts.length > DestinationSyntax.MAX_PARTS) {
             throw StompErrors.limitReached(
                     "a list of %s destinations exceeds the limit of %s"
-                            .formatted(parts.length, MAX_DESTINATIONS));
+                            .formatted(parts.length, DestinationSyntax.MAX_PARTS));
         }
         Set<StompDestination> destinations = new LinkedHashSet<>();
         for (String part : parts) {
@@ -47,7 +47,7 @@ final class ActiveMqDestinations {
     private static void checkWildcards(StompDestination destination, boolean isSubscription)
             throws ClientException {
         String name = destination.key();
-        if (!isSubscription && hasWildcard(name)) {
+        if (!isSubscription && DestinationSyntax.hasWildcard(name)) {
             throw StompErrors.unsupported(
                     "a wildcard in a SEND ('%s'; a queue of that name is at /amq/queue/)"
                             .formatted(name));
@@ -56,38 +56,20 @@ final class ActiveMqDestinations {
             throw StompErrors.invalid(
                     "the wildcard > must be the last word of '%s'".formatted(name));
         }
-        if (isSubscription && destination.kind() == Kind.TOPIC && hasWord(name, "#")) {
+        if (isSubscription
+                && destination.kind() == Kind.TOPIC
+                && DestinationSyntax.hasWord(name, "#")) {
             throw StompErrors.unsupported(
                     "the word # in topic '%s' (the wildcard is >)".formatted(name));
         }
     }
 
-    static boolean hasWildcard(String name) {
-        return hasWord(name, "*") || hasWord(name, ">");
-    }
-
-    private static boolean hasWord(String name, String word) {
-        return name.contains(word) && ("." + name + ".").contains("." + word + ".");
-    }
-
-    /// Whether a name matches a pattern, in which `*` is one word and `>` any number of words.
-    static boolean matches(String pattern, String name) {
-        String[] wanted = pattern.split("\\.", -1);
-        String[] words = name.split("\\.", -1);
-        for (int i = 0; i < wanted.length; i++) {
-            if (wanted[i].equals(">")) {
-                return true;
-            }
-            if (i == words.length || !(wanted[i].equals("*") || wanted[i].equals(words[i]))) {
-                return false;
-            }
-        }
-        return wanted.length == words.length;
-    }
-
     /// Returns the destination that names this queue and no other.
     static String ofQueue(String name) {
-        return (name.contains(",") || hasWildcard(name) ? Kind.EXISTING_QUEUE : Kind.QUEUE).prefix
+        return (name.contains(",") || DestinationSyntax.hasWildcard(name)
+                                ? Kind.EXISTING_QUEUE
+                                : Kind.QUEUE)
+                        .prefix
                 + name;
     }
 }

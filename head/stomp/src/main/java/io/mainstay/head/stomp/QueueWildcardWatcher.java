@@ -1,19 +1,16 @@
 package io.mainstay.head.stomp;
 
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.jms.QueueWildcardMatcher;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /// Finds the queues that match the wildcards of one SUBSCRIBE, including those that are created
 /// later. Confined to the connection's event loop.
@@ -22,21 +19,14 @@ final class QueueWildcardWatcher {
         CompletableFuture<?> onMatch(QueueView queue) throws ClientException;
     }
 
-    private static final long POLL_MS = 500;
-
-    /// The queues behind other clients' subscriptions, whose messages a wildcard must not take.
-    private static final Pattern INTERNAL =
-            Pattern.compile("amq\\.|jms\\.(durable|shared)\\.|stomp-subscription-");
-
     private final StompConnection connection;
-    private final List<String> patterns;
+    private final QueueWildcardMatcher matcher;
     private final Listener listener;
-    private @Nullable VhostView seen;
     private @Nullable Future<?> timer;
 
     QueueWildcardWatcher(StompConnection connection, List<String> patterns, Listener listener) {
         this.connection = connection;
-        this.patterns = patterns;
+        this.matcher = new QueueWildcardMatcher(connection.client(), patterns);
         this.listener = listener;
     }
 
@@ -46,7 +36,10 @@ final class QueueWildcardWatcher {
                         .channel()
                         .eventLoop()
                         .scheduleWithFixedDelay(
-                                this::poll, POLL_MS, POLL_MS, TimeUnit.MILLISECONDS);
+                                this::poll,
+                                QueueWildcardMatcher.POLL_MS,
+                                QueueWildcardMatcher.POLL_MS,
+                                TimeUnit.MILLISECONDS);
         return reportNewQueues();
     }
 
@@ -70,39 +63,10 @@ final class QueueWildcardWatcher {
     }
 
     private CompletableFuture<?> reportNewQueues() throws ClientException {
-        VhostView current = connection.client().vhost();
-        List<QueueView> added = new ArrayList<>();
-        Set<Long> known = new HashSet<>();
-        if (seen == null) {
-            added.addAll(current.queues());
-        } else {
-            current.diffQueues(seen, queue -> known.add(queue.id()), added::add);
-        }
-        seen = current;
         List<CompletableFuture<?>> started = new ArrayList<>();
-        for (QueueView queue : added) {
-            if (!known.contains(queue.id()) && matches(queue) && isReadable(queue)) {
-                started.add(listener.onMatch(queue));
-            }
+        for (QueueView queue : matcher.findNewQueues()) {
+            started.add(listener.onMatch(queue));
         }
         return StompConnection.allOf(started);
-    }
-
-    private boolean matches(QueueView queue) {
-        return (queue.type() == QueueView.Type.CLASSIC || queue.type() == QueueView.Type.QUORUM)
-                && !queue.isExclusive()
-                && queue.arguments().get(QueueView.MQTT_OWNER) == null
-                && !INTERNAL.matcher(queue.name()).lookingAt()
-                && patterns.stream()
-                        .anyMatch(pattern -> ActiveMqDestinations.matches(pattern, queue.name()));
-    }
-
-    private boolean isReadable(QueueView queue) {
-        try {
-            connection.client().checkReadable(queue);
-            return true;
-        } catch (ClientException denied) {
-            return false;
-        }
     }
 }

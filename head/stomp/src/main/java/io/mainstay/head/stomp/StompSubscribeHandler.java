@@ -12,6 +12,7 @@ import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientTopology;
 import io.mainstay.messaging.client.ClientTransaction;
 import io.mainstay.messaging.fanout.TopicFanout;
+import io.mainstay.messaging.jms.DestinationSyntax;
 import io.mainstay.messaging.jms.JmsClient;
 import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
@@ -149,7 +150,7 @@ final class StompSubscribeHandler {
     private boolean isQueueWildcard(StompDestination destination) {
         return connection.head.isActiveMq()
                 && destination.kind() == Kind.QUEUE
-                && ActiveMqDestinations.hasWildcard(destination.key());
+                && DestinationSyntax.hasWildcard(destination.key());
     }
 
     private CompletableFuture<?> watch(

@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -216,6 +217,17 @@ final class ConsumerHandle implements QueueConsumer {
                 target -> {
                     for (int i = 0; i < ranges.length; i += 2) {
                         target.settle(state, ranges[i], ranges[i + 1], settlement);
+                    }
+                });
+    }
+
+    @Override
+    public void annotate(long sequence, FieldTable headers) {
+        dispatcher.submit(
+                () -> {
+                    if (servingQueue() instanceof LeaderQueue target
+                            && target.ownerOf(sequence) == state) {
+                        target.annotations.add(sequence, headers);
                     }
                 });
     }

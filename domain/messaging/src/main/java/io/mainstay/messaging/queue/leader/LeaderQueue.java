@@ -49,6 +49,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     /// The return counts of messages that were requeued under this leader.
     private final Map<Long, Integer> returnCounts = new HashMap<>();
 
+    final ConsumerAnnotations annotations;
     private final QueueReadAhead readAhead;
 
     /// See [#entry].
@@ -74,6 +75,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         super(dispatcher, view);
         this.unacked = new UnackedMessages(dispatcher, this);
         this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
+        this.annotations = new ConsumerAnnotations(dispatcher.memory(), this::displayName);
         this.gets = new PendingGets(dispatcher, this);
         this.subscriptions = new QueueSubscriptions(dispatcher, this, consumers, unacked);
         this.readAhead = new QueueReadAhead(dispatcher, this);
@@ -179,11 +181,26 @@ final class LeaderQueue extends AbstractLeaderQueue {
         returnCounts.remove(sequence);
         readAhead.evict(sequence);
         if (!isDeadLettered) {
-            settlements.add(sequence);
+            remove(sequence);
             dispatcher.flushSettlements();
         } else {
             deadLetters.add(sequence, reason);
         }
+    }
+
+    private void remove(long sequence) {
+        annotations.remove(sequence);
+        settlements.add(sequence);
+    }
+
+    /// Returns `null` unless the message is unacked.
+    @Nullable DeliveryOwner ownerOf(long sequence) {
+        return unacked.ownerOf(sequence);
+    }
+
+    /// Returns whether a ready or unacked message may have had an earlier delivery.
+    boolean isRedelivered(ReadyMessages messages, long sequence) {
+        return messages.isRedelivered(sequence) || unacked.isRedelivered(sequence);
     }
 
     /// Records a message that cannot be read. It remains until the queue is purged.
@@ -257,7 +274,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (autoAck) {
             counters.recordAck();
             returnCounts.remove(sequence);
-            settlements.add(sequence);
+            remove(sequence);
         } else {
             unacked.add(sequence, owner);
             if (wasDelivered) {
@@ -372,8 +389,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void onTransactionCommitted(long sequence) {
+        annotations.remove(sequence);
         if (!isClosed() && contains(sequence)) {
-            settlements.add(sequence);
+            remove(sequence);
             dispatcher.markDirty(this);
         }
     }
@@ -393,7 +411,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             case ACK -> {
                 counters.recordAck();
                 returnCounts.remove(sequence);
-                settlements.add(sequence);
+                remove(sequence);
             }
             case REQUEUE -> requeue(sequence, owner.hasOptions());
             case RETURN -> requeue(sequence, false);
@@ -471,6 +489,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         dispatcher.context().throttledQueues().set(view.id(), false);
         // Timers, readers and sessions may still reference this queue, so release its state.
         unacked.clear();
+        annotations.clear();
         unreadable.clear();
         readAhead.close();
         ready = null;
@@ -495,12 +514,12 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 sequence = messages.peek()) {
             messages.take(sequence);
             returnCounts.remove(sequence);
-            settlements.add(sequence);
+            remove(sequence);
         }
         readAhead.evictAll();
         unreadable.addAll(deadLetters.removeStalled());
         count += unreadable.size();
-        unreadable.forEach(settlements::add);
+        unreadable.forEach(this::remove);
         unreadable.clear();
         dispatcher.flushSettlements();
         return new CountOutcome.Done(count);
@@ -528,7 +547,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     /// Settles a message whose dead letter is stored.
     void onDeadLettered(long sequence) {
-        settlements.add(sequence);
+        remove(sequence);
         // A crash before the settlement is logged repeats the handoff.
         dispatcher.flushSettlements();
     }

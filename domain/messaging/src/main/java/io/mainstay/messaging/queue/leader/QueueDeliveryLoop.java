@@ -172,9 +172,9 @@ final class QueueDeliveryLoop {
                                 entry.bodyBytes(), queue.view.settings().singleActiveConsumer());
         if (consumer != null) {
             messages.take(sequence);
+            StoredMessage message = queue.annotations.applyTo(sequence, new StoredMessage(body));
             queue.recordDelivery(consumer, sequence, consumer.spec.autoAck(), wasDelivered);
-            consumer.deliver(
-                    new Delivery(sequence, wasDelivered, returns, new StoredMessage(body)));
+            consumer.deliver(new Delivery(sequence, wasDelivered, returns, message));
             dispatcher.markForFlush(consumer.outbox);
             return true;
         }
@@ -183,7 +183,12 @@ final class QueueDeliveryLoop {
             return false;
         }
         messages.take(sequence);
-        Delivery delivery = new Delivery(sequence, wasDelivered, returns, new StoredMessage(body));
+        Delivery delivery =
+                new Delivery(
+                        sequence,
+                        wasDelivered,
+                        returns,
+                        queue.annotations.applyTo(sequence, new StoredMessage(body)));
         queue.recordDelivery(get.owner, sequence, get.autoAck, wasDelivered);
         if (queue.view.type() == QueueView.Type.CLASSIC) {
             // Matches RabbitMQ, where only quorum queues count expired messages that are not yet

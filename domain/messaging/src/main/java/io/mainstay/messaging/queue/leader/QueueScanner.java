@@ -265,8 +265,11 @@ final class QueueScanner {
             if (sequence == ReadyMessages.NONE) {
                 return;
             }
-            if (isDeliverable(messages, sequence)) {
-                StoredMessage message = readAhead.getOrScan(sequence, messages::nextFrom);
+            // Any other message is settled or being dead-lettered, which the log does not show yet.
+            boolean isQueued =
+                    queue.ownerOf(sequence) != null || messages.nextInLevel(sequence) == sequence;
+            if (isQueued && isDeliverable(messages, sequence)) {
+                StoredMessage message = readAhead.getOrScan(sequence, messages::nextStoredFrom);
                 if (message == null) {
                     return;
                 }
@@ -301,7 +304,10 @@ final class QueueScanner {
 
     private Delivery toDelivery(ReadyMessages messages, long sequence, StoredMessage message) {
         return new Delivery(
-                sequence, messages.isRedelivered(sequence), queue.returnCount(sequence), message);
+                sequence,
+                queue.isRedelivered(messages, sequence),
+                queue.returnCount(sequence),
+                queue.annotations.applyTo(sequence, message));
     }
 
     private ScanCursor cursorOf(QueueConsumerState consumer) {
@@ -312,7 +318,7 @@ final class QueueScanner {
     private long nextFor(QueueConsumerState consumer, ReadyMessages messages) {
         Long position = browsers.get(consumer);
         if (position != null) {
-            return messages.nextFrom(position);
+            return messages.nextStoredFrom(position);
         }
         if (consumers.isStandby(consumer, queue.view.settings().singleActiveConsumer())) {
             return ReadyMessages.NONE;

@@ -250,12 +250,20 @@ final class ReadyMessages {
 
     /// Returns the first ready message from this position on in delivery order, or [#NONE].
     long nextFrom(long position) {
+        return nextFrom(position, true);
+    }
+
+    /// Like [#nextFrom(long)], but includes the messages that are not ready.
+    long nextStoredFrom(long position) {
+        return nextFrom(position, false);
+    }
+
+    private long nextFrom(long position, boolean onlyReady) {
         int priority = MessageSequence.priority(position);
         for (Cursor cursor : cursors.tailMap(priority, true).values()) {
-            long n =
-                    cursor.nextFrom(
-                            cursor.priority == priority ? MessageSequence.number(position) : 0);
-            if (n != NONE) {
+            long from = cursor.priority == priority ? MessageSequence.number(position) : 0;
+            long n = onlyReady ? cursor.nextFrom(from) : cursor.level.nextLive(from);
+            if (n != NONE && n < cursor.level.tail()) {
                 return MessageSequence.of(cursor.priority, n);
             }
         }

@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
@@ -259,5 +260,10 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
                     }
                     done.run();
                 });
+    }
+
+    @Override
+    public void annotate(long sequence, FieldTable headers) {
+        delegate.annotate(sequence, headers);
     }
 }

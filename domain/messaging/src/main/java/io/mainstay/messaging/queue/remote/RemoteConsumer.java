@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.leader.QueueRejections;
 
 import org.jspecify.annotations.Nullable;
@@ -333,6 +334,11 @@ final class RemoteConsumer implements QueueConsumer {
             channel.send(new SessionRequest.Settle(number, settlement, settled));
             releaseIfDone();
         }
+    }
+
+    @Override
+    public void annotate(long sequence, FieldTable headers) {
+        channel.send(new SessionRequest.Annotate(number, sequence, headers));
     }
 
     @Override

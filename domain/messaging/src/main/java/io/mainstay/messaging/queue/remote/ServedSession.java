@@ -13,6 +13,7 @@ import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
@@ -148,6 +149,11 @@ final class ServedSession {
                 ServedConsumer consumer = consumers.get(settle.consumer());
                 if (consumer != null) {
                     consumer.consumer().settle(settle.ranges(), settle.settlement());
+                }
+            }
+            case SessionRequest.Annotate(long number, long sequence, FieldTable headers) -> {
+                if (consumers.get(number) instanceof ServedConsumer served) {
+                    served.consumer().annotate(sequence, headers);
                 }
             }
             case SessionRequest.Credit(long number, long bytes) -> {

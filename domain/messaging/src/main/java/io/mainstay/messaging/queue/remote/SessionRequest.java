@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.command.CommitRole;
 
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,10 @@ sealed interface SessionRequest {
     ///     received
     @Tag(3)
     record Settle(long consumer, Settlement settlement, long[] ranges) implements SessionRequest {}
+
+    /// See [io.mainstay.messaging.api.QueueConsumer#annotate]. Since format level 6.
+    @Tag(26)
+    record Annotate(long consumer, long sequence, FieldTable headers) implements SessionRequest {}
 
     /// Grants credit for more deliveries, after this many bytes were forwarded to the client.
     @Tag(4)

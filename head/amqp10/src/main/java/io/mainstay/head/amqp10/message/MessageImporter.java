@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
@@ -122,7 +123,11 @@ public final class MessageImporter {
                             MessageHeaders.AMQP10,
                             new Envelope(body.encoding(), body.splits(), message).encode());
             if (message.annotations.get("x-cc") instanceof Object keys) {
-                stored.header("CC", FieldValues.toField(keys));
+                if (!(FieldValues.toField(keys) instanceof List<?> list)) {
+                    throw Amqp10Exception.invalidField(
+                            "Annotation x-cc must be a list of routing keys");
+                }
+                stored.header("CC", list);
             }
             return new ComposedMessage(
                     address.exchange(),
