@@ -12,11 +12,20 @@ import org.jspecify.annotations.Nullable;
 /// Confined to the apply thread, except for [#get].
 public interface BlockStore {
 
+    /// The max length of a block.
+    int MAX_BLOCK_LONGS = MirroredBlockFile.MAX_LONGS;
+
     /// Leaves all blocks on the heap. For tests and simulations.
     BlockStore NONE = new HeapOnly();
 
     /// Stores a block and returns its positive handle, or 0 if the block cannot be stored now.
     long put(long[] block);
+
+    /// Like [#put(long[])], for a state machine whose blocks have very different lifetimes. A file
+    /// holds one storage class, so that a long-lived block does not retain many freed ones.
+    default long put(long[] block, int storageClass) {
+        return put(block);
+    }
 
     /// Returns the block with this handle. Callable on any thread, but outside the apply thread the
     /// block may already be deleted.

@@ -61,7 +61,10 @@ public final class FileBlockStore implements BlockStore {
 
     private final Set<Long> deleteAfterNextSnapshot = new HashSet<>();
     private long file = -1;
-    private int slot = BLOCKS;
+
+    /// The next free slot, as file number × slots + slot, of each storage class that has an
+    /// incomplete file.
+    private final Map<Integer, Long> nextSlots = new HashMap<>();
 
     /// The number of the first file. If 0, numbering continues after the existing files.
     private final long firstFileNumber;
@@ -119,11 +122,19 @@ public final class FileBlockStore implements BlockStore {
 
     @Override
     public long put(long[] block) {
+        return put(block, 0);
+    }
+
+    @Override
+    public long put(long[] block, int storageClass) {
+        Long next = nextSlots.get(storageClass);
         try {
-            if (slot == BLOCKS) {
+            if (next == null) {
                 startNewFile();
+                next = file * BLOCKS;
+                nextSlots.put(storageClass, next);
             }
-            mirroredFile(file).write(slot, block, buffer);
+            mirroredFile(next / BLOCKS).write((int) (next % BLOCKS), block, buffer);
         } catch (IOException e) {
             LOG.warn(
                     "Cannot write queue index in {}; the block stays in memory: {}",
@@ -131,9 +142,14 @@ public final class FileBlockStore implements BlockStore {
                     e.toString());
             return 0;
         }
-        unsynced.add(file);
-        liveBlocks.merge(file, 1, Integer::sum);
-        return file * BLOCKS + slot++ + 1;
+        unsynced.add(next / BLOCKS);
+        liveBlocks.merge(next / BLOCKS, 1, Integer::sum);
+        if ((next + 1) % BLOCKS == 0) {
+            nextSlots.remove(storageClass);
+        } else {
+            nextSlots.put(storageClass, next + 1);
+        }
+        return next + 1;
     }
 
     private void startNewFile() throws IOException {
@@ -150,7 +166,6 @@ public final class FileBlockStore implements BlockStore {
         }
         mirroredFile(file).create();
         liveBlocks.put(file, 0);
-        slot = 0;
     }
 
     private MirroredBlockFile mirroredFile(long number) {
@@ -190,7 +205,8 @@ public final class FileBlockStore implements BlockStore {
     @Override
     public void free(long handle) {
         long number = (handle - 1) / BLOCKS;
-        if (liveBlocks.merge(number, -1, Integer::sum) == 0 && (number != file || slot == BLOCKS)) {
+        if (liveBlocks.merge(number, -1, Integer::sum) == 0
+                && nextSlots.values().stream().noneMatch(next -> next / BLOCKS == number)) {
             deleteAfterNextSnapshot.add(number);
         }
     }
@@ -230,7 +246,7 @@ public final class FileBlockStore implements BlockStore {
         deleteAfterNextSnapshot.clear();
         deleteAfterThisSnapshot.clear();
         unsynced.clear();
-        slot = BLOCKS;
+        nextSlots.clear();
         // Files from another replica may have replaced the ones that are open.
         List<MirroredBlockFile> before = List.copyOf(files.values());
         files.clear();

@@ -65,6 +65,7 @@ import io.mainstay.topics.state.QueueLocksMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.state.TopicsMachine;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
@@ -165,7 +166,17 @@ final class MachineCatalog {
                                                             "",
                                                             "",
                                                             "",
-                                                            List.of())))),
+                                                            List.of())),
+                                            new GlobalTransactionCommand.Operate(
+                                                    "saga",
+                                                    new GlobalTransactionCoordinator
+                                                            .OperatorRequest(
+                                                            GlobalTransactionCoordinator
+                                                                    .OperatorAction.STOP,
+                                                            "",
+                                                            "op",
+                                                            "obsolete")),
+                                            new GlobalTransactionCommand.Archive(0, 1))),
                     GoldenMachine.of(PopMachine::new, PopCommand.class)
                             .withExamples(
                                     List.of(

@@ -160,6 +160,9 @@ public interface GlobalTransactionCoordinator {
     /// Returns the number of this namespace's unfinished transactions.
     CompletableFuture<Long> openCount();
 
+    /// Checks whether this namespace has ended transactions that can be read by gid, but not listed.
+    CompletableFuture<Boolean> hasArchivedOutcomes();
+
     /// Compares a service's report with the log. The first discrepancies are also stored for
     /// [#discrepancies].
     CompletableFuture<List<TransactionDiscrepancy>> reconcile(ReconciliationReport report);

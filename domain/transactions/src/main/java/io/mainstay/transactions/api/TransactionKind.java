@@ -2,6 +2,8 @@ package io.mainstay.transactions.api;
 
 import io.mainstay.common.NumberedEnum;
 
+import java.util.stream.Stream;
+
 /// A transaction's mode as shown to users. The numbers are sent to other nodes.
 ///
 /// Seata's AT, TCC and XA transactions all follow the rules of [TransactionMode#XA]. They differ in
@@ -41,9 +43,21 @@ public enum TransactionKind implements NumberedEnum {
         };
     }
 
+    /// Returns the check address that gives this kind to a two-phase transaction without branches.
+    public String twoPhaseMarker() {
+        return switch (this) {
+            case AT -> SEATA;
+            case TCC, SAGA -> SEATA + name();
+            case XA, MESSAGE, WORKFLOW -> "";
+        };
+    }
+
     private static TransactionKind ofTwoPhase(GlobalTransaction transaction) {
         if (transaction.branches().isEmpty()) {
-            return transaction.check().target().equals(SEATA) ? AT : XA;
+            return Stream.of(AT, TCC, SAGA)
+                    .filter(kind -> kind.twoPhaseMarker().equals(transaction.check().target()))
+                    .findFirst()
+                    .orElse(XA);
         }
         if (transaction.branches().stream().anyMatch(branch -> hasType(branch, "AT/"))) {
             return AT;

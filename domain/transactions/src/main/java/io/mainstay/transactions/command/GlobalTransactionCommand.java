@@ -84,4 +84,11 @@ public sealed interface GlobalTransactionCommand {
     /// @param beforeMs all transactions that ended before this time are purged
     @Tag(8)
     record Purge(int maxRetained, long beforeMs) implements GlobalTransactionCommand {}
+
+    /// Like [Purge], but keeps the outcomes of the transactions beyond `maxRetained` on disk.
+    ///
+    /// @param beforeMs also expires the outcomes of transactions that ended before this time
+    @Tag(14)
+    @Since(FormatLevel.V0_4)
+    record Archive(int maxRetained, long beforeMs) implements GlobalTransactionCommand {}
 }

@@ -220,6 +220,11 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
+    public CompletableFuture<Boolean> hasArchivedOutcomes() {
+        return service.lookup().hasArchivedOutcomes(namespace);
+    }
+
+    @Override
     public CompletableFuture<List<TransactionDiscrepancy>> reconcile(ReconciliationReport report) {
         return service.reconcile(namespace, report);
     }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// A node's transaction settings.
 ///
 /// @param defaultPolicy for transactions that do not specify their own
-/// @param maxRetained the number of ended transactions that can still be queried, across all raft
+/// @param maxRetained the number of ended transactions that can still be listed, across all raft
 ///     groups
 /// @param retentionMs the maximum time that an ended transaction is retained
 public record TransactionConfig(
@@ -66,14 +66,14 @@ public record TransactionConfig(
                             "transactions",
                             100,
                             1_000_000,
-                            "Number of ended transactions retained for queries; each uses about 1 KB of heap."),
+                            "Number of ended transactions that are listed with their branches; each uses about 1 KB of heap. Older ones keep their outcome on disk."),
                     Setting.number(
                             "transactions.keep-ms",
                             "604800000",
                             "ms",
                             60_000,
                             31_536_000_000L,
-                            "Retention time of ended transactions."),
+                            "Retention time of ended transactions and their outcomes. Within it, a repeated gid does not run again."),
                     StuckTransactionMonitor.STUCK_AFTER);
 
     static TransactionConfig of(SettingValues values) {

@@ -7,6 +7,7 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -26,6 +27,7 @@ import io.mainstay.transactions.api.StoppableBranchCaller;
 import io.mainstay.transactions.calls.HalfMessageTransactions;
 import io.mainstay.transactions.calls.QueueBranchCaller;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,7 +82,11 @@ public final class TransactionDomain implements Domain {
     }
 
     @Override
-    public void start(RaftGroups groups) {
+    public void start(RaftGroups groups) throws IOException {
+        for (int removed : groups.removedGroupIds()) {
+            FileBlockStore.deleteAll(
+                    context.platform().disk(), TransactionGroup.archiveDirectory(removed));
+        }
         ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
         transactions.services().forEach(service -> service.start(runtime));
         transactions.start(

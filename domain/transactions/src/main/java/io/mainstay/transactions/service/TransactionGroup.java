@@ -1,6 +1,8 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.Result;
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.blocks.ExpiringMap;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup.LeadershipListener;
@@ -11,6 +13,7 @@ import io.mainstay.kernel.timer.TimerTrigger;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Archive;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Runs the transactions of one raft group on this node: makes their branch calls and fires their
@@ -28,6 +32,9 @@ import java.util.function.Predicate;
 final class TransactionGroup {
 
     private static final Duration TICK = Duration.ofMillis(100);
+
+    /// An idle group expires archived outcomes this many times per retention time.
+    private static final int EXPIRY_STEPS = 100;
 
     /// Covers the preparation of a leader transfer, and one second for the transfer itself.
     private static final int PAUSE_TICKS =
@@ -56,14 +63,19 @@ final class TransactionGroup {
     /// @param onChange called on the apply thread for each new version of a transaction
     /// @param scans runs the queries that visit all transactions
     static ReplicatedService<TransactionMachine, TransactionReply> newService(
-            Predicate<GroupInfo> isIn, Consumer<GlobalTransaction> onChange, Executor scans) {
+            Predicate<GroupInfo> isIn,
+            Consumer<GlobalTransaction> onChange,
+            Executor scans,
+            Function<GroupInfo, BlockStore> archiveStores,
+            ExpiringMap.Sizing archiveSizing) {
         return ReplicatedService.builder(
                         MachineId.TRANSACTIONS,
                         isIn,
-                        _ -> {
+                        group -> {
                             GlobalTransactionView view = new GlobalTransactionView();
                             view.onChange(onChange);
-                            return new TransactionMachine(view, _ -> {});
+                            return new TransactionMachine(
+                                    view, _ -> {}, archiveStores.apply(group), archiveSizing);
                         })
                 .freeingMayOvertake()
                 .replies(TransactionReply.CODEC)
@@ -73,9 +85,14 @@ final class TransactionGroup {
                 .query(TransactionQueries.EXISTING)
                 .query(TransactionQueries.OPEN_COUNT)
                 .query(TransactionQueries.SIZE)
+                .query(TransactionQueries.HAS_ARCHIVED)
                 .scan(TransactionQueries.LIST, scans)
                 .scan(TransactionQueries.OLDEST_OPEN, scans)
                 .build();
+    }
+
+    static String archiveDirectory(int group) {
+        return "outcomes/" + group;
     }
 
     /// See [GroupUsage#source].
@@ -168,10 +185,21 @@ final class TransactionGroup {
     }
 
     /// Purges ended transactions that exceed the count limit or the retention time.
-    void purgeEnded(int maxRetained, long retentionMs) {
+    ///
+    /// @param archives whether the format level allows keeping their outcomes on disk
+    void purgeEnded(int maxRetained, long retentionMs, boolean archives) {
         long oldestKeptMs = replica.group().retentionTimeMs() - retentionMs;
-        if (isLeader() && (retainedCount() > maxRetained || machine.oldestEndMs() < oldestKeptMs)) {
-            submitEnding(new Purge(maxRetained, oldestKeptMs), _ -> {});
+        if (isLeader()
+                && (retainedCount() > maxRetained
+                        || machine.oldestEndMs() < oldestKeptMs
+                        || machine.oldestArchivedMs()
+                                < oldestKeptMs - retentionMs / EXPIRY_STEPS)) {
+            // An archive proves the format level, even while this node's replica of `meta` lags.
+            submitEnding(
+                    archives || machine.oldestArchivedMs() != Long.MAX_VALUE
+                            ? new Archive(maxRetained, oldestKeptMs)
+                            : new Purge(maxRetained, oldestKeptMs),
+                    _ -> {});
         }
     }
 }

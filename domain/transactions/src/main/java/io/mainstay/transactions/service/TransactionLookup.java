@@ -2,6 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
@@ -68,6 +69,13 @@ record TransactionLookup(
 
     CompletableFuture<Long> openCount(String namespace) {
         return readAll(TransactionQueries.OPEN_COUNT, namespace).thenApply(TransactionLookup::sum);
+    }
+
+    CompletableFuture<Boolean> hasArchivedOutcomes(String namespace) {
+        return service.acceptsFormatLevel(FormatLevel.V0_4)
+                ? readAll(TransactionQueries.HAS_ARCHIVED, namespace)
+                        .thenApply(groups -> groups.contains(true))
+                : CompletableFuture.completedFuture(false);
     }
 
     CompletableFuture<Long> oldestOpenMs() {

@@ -18,7 +18,6 @@ import java.util.function.ObjLongConsumer;
 /// Thread-safe.
 final class TransactionMemory {
     /// A transaction that retains no more is always accepted, because it displaces an ended one.
-    /// Purging those early instead would let a repeated gid run twice.
     private static final int SMALL_RETAINED_BYTES = 4 << 10;
 
     private final StoreMemory open;

@@ -72,7 +72,7 @@ final class TransactionQueries {
                     TEXTS,
                     TEXTS,
                     (machine, gids) ->
-                            gids.stream().filter(gid -> machine.view().find(gid) != null).toList());
+                            gids.stream().filter(gid -> machine.find(gid) != null).toList());
 
     /// Counts the open transactions of a namespace.
     static final Query<TransactionMachine, String, Long> OPEN_COUNT =
@@ -103,6 +103,15 @@ final class TransactionQueries {
                             machine.view().open().stream()
                                     .map(each -> nowMs - each.createdMs())
                                     .reduce(0L, Math::max));
+
+    /// Checks whether a namespace has archived outcomes. Requires format level 6.
+    static final Query<TransactionMachine, String, Boolean> HAS_ARCHIVED =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    8,
+                    FieldCodec.TEXT,
+                    FieldCodec.FLAG,
+                    TransactionMachine::hasArchivedOutcomes);
 
     /// Returns the call history of a gid, or nothing if the transaction does not exist.
     static final Query<TransactionMachine, String, List<CallHistory>> HISTORY =
@@ -201,7 +210,7 @@ final class TransactionQueries {
     }
 
     private static TransactionReply find(TransactionMachine machine, String gid) {
-        GlobalTransaction found = machine.view().find(gid);
+        GlobalTransaction found = machine.find(gid);
         return found == null ? new TransactionReply.NotFound() : new TransactionReply.Done(found);
     }
 

@@ -7,6 +7,8 @@ import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
+import io.mainstay.kernel.blocks.ExpiringMap;
+import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -110,7 +112,14 @@ final class TransactionService {
         this.locks = new RowLockService(this, slots, memory.store(StoreKind.ROW_LOCKS));
         this.jobs = new JobService(this, platform.clock());
         this.service =
-                TransactionGroup.newService(GroupInfo::isData, this::onChange, this::runScan);
+                TransactionGroup.newService(
+                        GroupInfo::isData,
+                        this::onChange,
+                        this::runScan,
+                        group ->
+                                new FileBlockStore(
+                                        platform, TransactionGroup.archiveDirectory(group.id())),
+                        ExpiringMap.Sizing.DEFAULT);
         this.groups =
                 service.perReplica(
                         replica ->
@@ -233,7 +242,8 @@ final class TransactionService {
                                     share,
                                     (long) group.retainedCount() * config.maxRetained() / retained)
                             : Integer.MAX_VALUE;
-            group.purgeEnded((int) kept, config.retentionMs());
+            group.purgeEnded(
+                    (int) kept, config.retentionMs(), formatLevel.getAsInt() >= FormatLevel.V0_4);
         }
     }
 

@@ -3,6 +3,7 @@ package io.mainstay.transactions.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.blocks.ExpiringMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -25,6 +26,7 @@ import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Archive;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
@@ -69,6 +71,8 @@ public final class TransactionMachine
 
     private volatile Consumer<BranchCall> calls;
     private final GlobalTransactionView view;
+    private final BlockStore blocks;
+    private final OutcomeArchive archive;
 
     /// Keyed by [GlobalTransaction#dueMs].
     private Timers timers = new Timers(BlockStore.NONE);
@@ -82,9 +86,21 @@ public final class TransactionMachine
     private volatile int retained;
     private volatile long retainedBytes;
     private volatile long oldestEndMs = Long.MAX_VALUE;
+    private volatile long oldestArchivedMs = Long.MAX_VALUE;
+
+    /// Creates a state machine that keeps its archive on the heap.
+    public TransactionMachine(GlobalTransactionView view, Consumer<BranchCall> calls) {
+        this(view, calls, BlockStore.NONE, ExpiringMap.Sizing.DEFAULT);
+    }
 
     /// @param calls receives the requested branch calls, on the leader's apply thread
-    public TransactionMachine(GlobalTransactionView view, Consumer<BranchCall> calls) {
+    public TransactionMachine(
+            GlobalTransactionView view,
+            Consumer<BranchCall> calls,
+            BlockStore blocks,
+            ExpiringMap.Sizing sizing) {
+        this.blocks = blocks;
+        this.archive = new OutcomeArchive(blocks, sizing);
         this.view = view;
         this.calls = calls;
     }
@@ -128,11 +144,19 @@ public final class TransactionMachine
             case FireTimers() -> fireTimers(timeMs);
             case Operate(String gid, OperatorRequest request) -> operate(gid, request, timeMs);
             case Purge(int maxRetained, long beforeMs) -> purge(maxRetained, beforeMs);
+            case Archive(int maxRetained, long beforeMs) -> archive(maxRetained, beforeMs);
         };
     }
 
-    private @Nullable GlobalTransaction find(String gid) {
-        return view.applied(gid);
+    /// Returns a transaction, or its archived outcome. Apply thread only.
+    public @Nullable GlobalTransaction find(String gid) {
+        GlobalTransaction found = view.applied(gid);
+        return found != null ? found : archive.find(gid);
+    }
+
+    /// Apply thread only.
+    public boolean hasArchivedOutcomes(String namespace) {
+        return archive.hasOutcomesIn(namespace);
     }
 
     private static Applied<TransactionReply> conflict(GlobalTransaction found, String requested) {
@@ -436,6 +460,16 @@ public final class TransactionMachine
         return Applied.of(new NotFound());
     }
 
+    private Applied<TransactionReply> archive(int maxRetained, long beforeMs) {
+        while (ended.size() > maxRetained) {
+            GlobalTransaction oldest = ended.removeFirst();
+            archive.add(oldest);
+            view.purge(oldest);
+        }
+        archive.expire(beforeMs);
+        return purge(maxRetained, beforeMs);
+    }
+
     /// Settles the transition, stores its result, and returns the requested calls as effects.
     private Applied<TransactionReply> complete(TransactionTransition transition) {
         GlobalTransaction changed = transition.settle().result();
@@ -492,7 +526,8 @@ public final class TransactionMachine
     @Override
     public void publish(long appliedOffset) {
         retained = ended.size();
-        retainedBytes = ended.heapBytes();
+        retainedBytes = ended.heapBytes() + archive.heapBytes();
+        oldestArchivedMs = archive.oldestEndMs();
         oldestEndMs = ended.oldestEndMs();
         view.publish();
     }
@@ -502,7 +537,7 @@ public final class TransactionMachine
         return retained;
     }
 
-    /// Returns the estimated heap of those transactions. Any thread.
+    /// Returns the estimated heap of those transactions and of the archive. Any thread.
     public long retainedBytes() {
         return retainedBytes;
     }
@@ -513,9 +548,30 @@ public final class TransactionMachine
         return oldestEndMs;
     }
 
+    /// Like [#oldestEndMs], but a lower bound for the archived outcomes.
+    public long oldestArchivedMs() {
+        return oldestArchivedMs;
+    }
+
     @Override
     public void snapshot(SnapshotSink sink) {
-        TransactionSnapshot.write(lastNumber, view.applied().sorted(BY_NUMBER).toList(), sink);
+        blocks.sync();
+        write(sink, true);
+    }
+
+    private void write(SnapshotSink sink, boolean asHandles) {
+        TransactionSnapshot.write(
+                lastNumber, view.applied().sorted(BY_NUMBER).toList(), archive, asHandles, sink);
+    }
+
+    @Override
+    public @Nullable String filesDirectory() {
+        return blocks.directory();
+    }
+
+    @Override
+    public void onSnapshotDurable() {
+        blocks.onSnapshotDurable();
     }
 
     @Override
@@ -523,7 +579,8 @@ public final class TransactionMachine
         ended = new EndedTransactionQueue();
         timers = new Timers(BlockStore.NONE);
         List<GlobalTransaction> retained = new ArrayList<>();
-        lastNumber = TransactionSnapshot.read(version, section, retained);
+        lastNumber = TransactionSnapshot.read(version, section, retained, archive);
+        blocks.onRestored(archive.handles());
         view.clear();
         history = new CallHistoryBuffer();
         retained.forEach(view::put);
@@ -538,15 +595,18 @@ public final class TransactionMachine
 
     @Override
     public int writtenVersion() {
+        if (!archive.isEmpty()) {
+            return TransactionSnapshot.VERSION;
+        }
         return view.applied().anyMatch(each -> each.mode() == TransactionMode.STATE_MACHINE)
-                ? TransactionSnapshot.VERSION
+                ? TransactionSnapshot.WITHOUT_ARCHIVE
                 : TransactionSnapshot.WITHOUT_STATE_MACHINES;
     }
 
     @Override
     public long digest() {
         CRC32C crc = new CRC32C();
-        snapshot(crc::update);
+        write(crc::update, false);
         return crc.getValue();
     }
 }

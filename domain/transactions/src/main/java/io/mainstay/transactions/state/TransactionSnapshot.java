@@ -16,16 +16,27 @@ final class TransactionSnapshot {
     static final int WITHOUT_STATE_MACHINES = 1;
 
     /// The same layout, with transactions of a mode that releases before 0.3.0 do not know.
-    static final int VERSION = 2;
+    static final int WITHOUT_ARCHIVE = 2;
+
+    /// Has the [OutcomeArchive] after the last number. Since format level 6.
+    static final int VERSION = 3;
 
     /// The size of each write to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
 
     private TransactionSnapshot() {}
 
-    static void write(long lastNumber, Collection<GlobalTransaction> all, SnapshotSink sink) {
+    static void write(
+            long lastNumber,
+            Collection<GlobalTransaction> all,
+            OutcomeArchive archive,
+            boolean asHandles,
+            SnapshotSink sink) {
         FieldWriter out = new FieldWriter(CHUNK_BYTES);
         out.number(lastNumber);
+        if (!archive.isEmpty()) {
+            archive.write(out, () -> sink.writeIfFull(out), asHandles);
+        }
         for (GlobalTransaction each : all) {
             GlobalTransaction.CODEC.write(out, each);
             if (out.bytesWritten() >= CHUNK_BYTES) {
@@ -35,14 +46,22 @@ final class TransactionSnapshot {
         sink.write(out.take());
     }
 
-    /// Adds the transactions to `all` and returns the last number.
-    static long read(int version, StoredInput section, Collection<GlobalTransaction> all) {
+    /// Adds the transactions to `all`, replaces the archive, and returns the last number.
+    static long read(
+            int version,
+            StoredInput section,
+            Collection<GlobalTransaction> all,
+            OutcomeArchive archive) {
         Check.that(
-                version == WITHOUT_STATE_MACHINES || version == VERSION,
+                version >= WITHOUT_STATE_MACHINES && version <= VERSION,
                 "Unsupported transaction snapshot version %d",
                 version);
         FieldReader in = new FieldReader(section);
         long lastNumber = in.number();
+        archive.clear();
+        if (version > WITHOUT_ARCHIVE) {
+            archive.read(in);
+        }
         while (in.hasMore()) {
             all.add(GlobalTransaction.CODEC.read(in));
         }

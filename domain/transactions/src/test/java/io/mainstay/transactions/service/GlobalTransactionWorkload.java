@@ -2,6 +2,9 @@ package io.mainstay.transactions.service;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.blocks.ExpiringMap;
+import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
@@ -69,6 +72,12 @@ final class GlobalTransactionWorkload implements SimWorkload {
             new IdentityHashMap<>();
     private final Map<Integer, Integer> commands = new TreeMap<>();
 
+    /// The number of each gid, which a second run would change.
+    private final Map<String, Long> numbers = new TreeMap<>();
+
+    /// Includes the transactions that are archived by now.
+    private final Map<String, GlobalTransaction> ended = new TreeMap<>();
+
     GlobalTransactionWorkload() {
         this(new SimulatedBranches(true), callerWrapper -> callerWrapper, true);
     }
@@ -91,8 +100,28 @@ final class GlobalTransactionWorkload implements SimWorkload {
                         host,
                         _ ->
                                 TransactionGroup.newService(
-                                        _ -> true, branches::onApplied, Runnable::run));
+                                        _ -> true,
+                                        this::onApplied,
+                                        Runnable::run,
+                                        info -> archiveStore(host, info),
+                                        new ExpiringMap.Sizing(12, 12, 2)));
         return ReplicatedService.machinesFor(GroupInfo.of(group), List.of(service));
+    }
+
+    /// Only data groups transfer files with their snapshots.
+    private static BlockStore archiveStore(SimHost host, GroupInfo group) {
+        return group.isData()
+                ? new FileBlockStore(host.platform(), TransactionGroup.archiveDirectory(group.id()))
+                : BlockStore.NONE;
+    }
+
+    private void onApplied(GlobalTransaction transaction) {
+        long first = numbers.computeIfAbsent(transaction.gid(), _ -> transaction.number());
+        require(first == transaction.number(), "%s ran twice", transaction.gid());
+        if (transaction.hasEnded()) {
+            ended.put(transaction.gid(), transaction);
+        }
+        branches.onApplied(transaction);
     }
 
     /// Simulates workflow applications, which report their result when they are resumed.
@@ -150,6 +179,18 @@ final class GlobalTransactionWorkload implements SimWorkload {
                         }));
     }
 
+    /// Block handles differ, so replicas are compared by their digests.
+    @Override
+    public boolean hasIdenticalSnapshots() {
+        return false;
+    }
+
+    /// A digest reads every block of the archive.
+    @Override
+    public boolean isComparedAt(long offset) {
+        return offset % 32 == 0;
+    }
+
     @Override
     public boolean repeatsCommands() {
         return true;
@@ -158,8 +199,15 @@ final class GlobalTransactionWorkload implements SimWorkload {
     @Override
     public Command command(int group, long number, RandomGenerator random) {
         int generation = commands.merge(group, 1, Integer::sum) / COMMANDS_PER_GENERATION;
+        if (random.nextInt(8) == 0) {
+            // A late retry.
+            generation = random.nextInt(generation + 1);
+        }
         String gid = "g%d-%d-%d".formatted(group, generation, random.nextInt(CONCURRENT_GIDS));
-        GlobalTransactionCommand change = change(gid, random);
+        GlobalTransactionCommand change =
+                random.nextInt(25) == 0
+                        ? new GlobalTransactionCommand.Archive(2, 0)
+                        : change(gid, random);
         return new Command(
                 MachineId.TRANSACTIONS,
                 GlobalTransactionCommand.CODEC.levelOf(change),
@@ -256,18 +304,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
             }
         }
         require(seen > 0, "there was no transaction");
-        byHost.forEach(
-                (host, groups) -> {
-                    if (host.isAlive()) {
-                        groups.values()
-                                .forEach(
-                                        transactionGroup ->
-                                                transactionGroup
-                                                        .view()
-                                                        .all()
-                                                        .forEach(branches::requireAtomic));
-                    }
-                });
+        ended.values().forEach(branches::requireAtomic);
         return true;
     }
 

@@ -15,6 +15,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
@@ -422,7 +424,7 @@ class TransactionMachineTest {
                     snapshot.writeBytes(bytes);
                 });
         TransactionMachine next = new TransactionMachine(new GlobalTransactionView(), calls::add);
-        next.restore(next.snapshotVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
+        next.restore(machine.writtenVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
         assertThat(next.digest()).isEqualTo(machine.digest());
 
         ArrayDeque<BranchCall> open = new ArrayDeque<>();
@@ -443,5 +445,48 @@ class TransactionMachineTest {
         apply(new Purge(0, nowMs));
         assertThat(view.find("g")).isNull();
         assertThat(apply(new Abort("g", ""))).isInstanceOf(NotFound.class);
+    }
+
+    @Test
+    void archivedGidRunsAgainOnlyAfterItsOutcomeExpires() {
+        apply(new Submit(saga(branch("01"))));
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        apply(new GlobalTransactionCommand.Archive(0, nowMs));
+        assertThat(view.find("g")).isNull();
+        assertThat(apply(new Submit(saga(branch("01"))))).isInstanceOf(TransactionReply.Done.class);
+        assertThat(apply(new Abort("g", ""))).isInstanceOf(TransactionReply.Conflict.class);
+        assertThat(calls).isEmpty();
+        assertThat(machine.hasArchivedOutcomes("default")).isTrue();
+
+        apply(new GlobalTransactionCommand.Archive(0, ++nowMs));
+        assertThat(machine.hasArchivedOutcomes("default")).isFalse();
+        apply(new Submit(saga(branch("01"))));
+        assertThat(calls).hasSize(1);
+    }
+
+    @Test
+    void archivedWorkflowKeepsItsLongestResult() {
+        String result = "€".repeat(TransactionLimits.MAX_RESULT_LENGTH);
+        apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)));
+        apply(new GlobalTransactionCommand.Finish("g", true, result));
+        apply(new GlobalTransactionCommand.Archive(0, 0));
+        var resumed =
+                (TransactionReply.Done) apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)));
+        assertThat(resumed.transaction().reason()).isEqualTo(result);
+    }
+
+    /// Seata's clients take an unknown xid for a successful commit.
+    @Test
+    void lateCommitOfAnArchivedSeataTransactionReportsItsTimeout() {
+        BranchLeg tcc = BranchLeg.to("seata://TCC/shop/stock");
+        apply(new Prepare(draft(TransactionMode.XA, POLICY)));
+        apply(new Register("g", branch("01").withLegs(tcc, tcc)));
+        advanceTime(POLICY.timeoutMs());
+        respond("01", BranchOperation.ROLLBACK, CallResult.SUCCESS);
+        apply(new GlobalTransactionCommand.Archive(0, 0));
+        var conflict =
+                (TransactionReply.Conflict) apply(new Submit(draft(TransactionMode.XA, POLICY)));
+        assertThat(conflict.transaction().hasTimedOut()).isTrue();
+        assertThat(TransactionKind.of(conflict.transaction())).isEqualTo(TransactionKind.TCC);
     }
 }

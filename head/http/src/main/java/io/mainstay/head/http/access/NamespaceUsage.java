@@ -84,7 +84,11 @@ final class NamespaceUsage {
                 : transactions
                         .in(namespace)
                         .list(TransactionFilter.ALL, Position.START, 1)
-                        .thenApply(found -> !found.isEmpty());
+                        .thenCompose(
+                                found ->
+                                        found.isEmpty()
+                                                ? transactions.in(namespace).hasArchivedOutcomes()
+                                                : CompletableFuture.completedFuture(true));
     }
 
     private static CompletableFuture<Integer> countDocuments(
