@@ -7,6 +7,8 @@ import { Exchange, Exchanges } from "./exchanges";
 import { Jobs } from "./jobs";
 import { live } from "./live";
 import { ServiceMap } from "./map/page";
+import { Jms } from "./mqtt-jms/jms";
+import { Mqtt } from "./mqtt-jms/mqtt";
 import { Nodes } from "./nodes";
 import { Overview } from "./overview";
 import { Queue } from "./queue";
@@ -45,6 +47,8 @@ export const PAGES: [ConsolePage, ...ConsolePage[]] = [
   { name: "exchanges", title: "Exchanges", section: "Messaging", needsUser: true, render: inVhost(Exchanges, Exchange) },
   { name: "topics", title: "Topics", section: "Messaging", needsUser: true, render: (names) => <Topics names={names} /> },
   { name: "rocketmq", title: "RocketMQ", section: "Messaging", needsUser: true, render: (names) => <RocketMq names={names} /> },
+  { name: "mqtt", title: "MQTT", section: "Messaging", needsUser: true, render: (names) => <Mqtt names={names} /> },
+  { name: "jms", title: "JMS", section: "Messaging", needsUser: true, render: (names) => <Jms names={names} /> },
 
   { name: "transactions", title: "Transactions", section: "Workflows", render: ([gid = ""]) => <Transactions gid={gid} /> },
   { name: "jobs", title: "Jobs", section: "Workflows", needsUser: true, render: ([name = ""]) => <Jobs name={name} /> },

@@ -1490,6 +1490,137 @@ export interface CreatedToken {
   revision: number;
 }
 /**
+ * An MQTT session.
+ */
+export interface MqttSession {
+  clientId: string;
+  user: string;
+  connected: boolean;
+  /**
+   * Unix time; absent while it is connected.
+   */
+  disconnectedMs?: number;
+  /**
+   * Unix time; absent while it is connected.
+   */
+  expiresMs?: number;
+  subscriptions: number;
+  /**
+   * The topic filters of the first 20 subscriptions.
+   */
+  filters: string[];
+  /**
+   * The queue of its QoS 1 and 2 messages.
+   */
+  queue?: string;
+  ready: number;
+  unacked: number;
+}
+/**
+ * A page of MQTT sessions.
+ */
+export interface MqttSessions {
+  items: MqttSession[];
+  /**
+   * Selects the next page; absent on the last.
+   */
+  cursor?: string;
+}
+/**
+ * A retained MQTT message.
+ */
+export interface RetainedMessage {
+  topic: string;
+  qos: number;
+  /**
+   * Unix time.
+   */
+  expiresMs?: number;
+  /**
+   * The size of the whole payload.
+   */
+  bytes: number;
+  /**
+   * Its start, of at most 256 bytes.
+   */
+  payload: string;
+  /**
+   * `text` or `base64`.
+   */
+  encoding: string;
+  truncated: boolean;
+}
+/**
+ * A page of retained messages.
+ */
+export interface RetainedMessages {
+  items: RetainedMessage[];
+  /**
+   * Selects the next page; absent on the last.
+   */
+  cursor?: string;
+}
+/**
+ * A durable JMS subscription.
+ */
+export interface DurableSubscription {
+  name: string;
+  /**
+   * Empty if it has none.
+   */
+  clientId: string;
+  topic: string;
+  selector?: string;
+  shared: boolean;
+  noLocal: boolean;
+  queue: string;
+  consumers: number;
+  ready: number;
+  unacked: number;
+}
+/**
+ * A scheduled message. It has no exchange and routing key if it cannot be read.
+ */
+export interface ScheduledMessage {
+  id: string;
+  /**
+   * Unix time.
+   */
+  dueMs: number;
+  /**
+   * Empty for a JMS queue, and `amq.topic` for a topic.
+   */
+  exchange?: string;
+  /**
+   * The name of the JMS destination.
+   */
+  routingKey?: string;
+  messageId?: string;
+  /**
+   * The size of the whole payload.
+   */
+  bytes: number;
+  /**
+   * Its start, of at most 256 bytes.
+   */
+  payload: string;
+  /**
+   * `text` or `base64`.
+   */
+  encoding: string;
+  truncated: boolean;
+}
+/**
+ * A page of scheduled messages.
+ */
+export interface ScheduledMessages {
+  items: ScheduledMessage[];
+  /**
+   * Selects the next page; absent on the last.
+   */
+  cursor?: string;
+}
+/**
  * A durable change.
  */
 export interface Changed {

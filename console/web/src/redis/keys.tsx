@@ -8,7 +8,7 @@ import { live, useLive } from "../live";
 import { Facts, Tabs } from "../page-parts";
 import { usePolled } from "../polling";
 import { Search } from "../search";
-import { CursorTable } from "./cursor-table";
+import { CursorTable } from "../cursor-table";
 import { EvictionDialog, MemoryLimitDialog } from "./settings";
 import { RedisValuePage, ttlOf } from "./value";
 

@@ -9,7 +9,7 @@ import { live } from "../live";
 import { Facts, ResourceHeading } from "../page-parts";
 import { usePolled } from "../polling";
 import { Payload, Text } from "../text";
-import { CursorTable } from "./cursor-table";
+import { CursorTable } from "../cursor-table";
 
 const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;

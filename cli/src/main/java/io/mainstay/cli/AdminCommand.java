@@ -219,4 +219,10 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
             throw new CliException(ExitCode.FAILED, "aborted; nothing was changed");
         }
     }
+
+    /// Returns the value of `--limit`, or [Integer#MAX_VALUE].
+    protected final int rowLimit() {
+        ListOptions listing = listOptions();
+        return listing == null ? Integer.MAX_VALUE : listing.limit();
+    }
 }

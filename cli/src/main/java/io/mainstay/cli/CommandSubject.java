@@ -13,7 +13,7 @@ public enum CommandSubject {
     DOCUMENTS("Configuration documents", "document"),
     QUEUES(
             "Queues",
-            "queue exchange binding vhost policy connection definitions publish peek consume tail"),
+            "queue exchange binding vhost policy connection definitions publish peek consume tail mqtt jms"),
     TOPICS("Topics", "topic group rocketmq"),
     TRANSACTIONS("Transactions and jobs", "transaction"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),

@@ -46,6 +46,9 @@ class AdminApiResponsesTest {
             Set.of(
                     "/transactions",
                     "/coordination/znodes",
+                    "/messaging/mqtt/sessions",
+                    "/messaging/mqtt/retained",
+                    "/messaging/jms/scheduled",
                     "/redis/databases/{database}/keys",
                     "/redis/databases/{database}/key",
                     "/rocketmq/groups/{group}/dead-letters",
@@ -64,6 +67,7 @@ class AdminApiResponsesTest {
                     "/traffic/connections",
                     "/messaging/connections",
                     "/messaging/channels",
+                    "/messaging/jms/subscriptions",
                     "/messaging/consumers");
 
     private static ServerNode node;

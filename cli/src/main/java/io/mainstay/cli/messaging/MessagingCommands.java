@@ -19,6 +19,8 @@ public final class MessagingCommands {
                 .add("peek", PeekQueueCommand::new)
                 .add("consume", ConsumeCommand::new)
                 .add("tail", TailCommand::new)
-                .add("connection", ConnectionCli::new);
+                .add("connection", ConnectionCli::new)
+                .add("mqtt", MqttCli::new)
+                .add("jms", JmsCli::new);
     }
 }

@@ -243,6 +243,15 @@ public abstract class ResourceVerb extends AdminCommand implements Subcommand {
         return resource.path() + queryString();
     }
 
+    final String pagePath(String cursor, int pageSize) {
+        return listPath()
+                + (queryString().isEmpty() ? "?" : "&")
+                + "pageSize="
+                + pageSize
+                + "&cursor="
+                + AdminClient.encodeSegment(cursor);
+    }
+
     final String itemPath() {
         StringBuilder path = new StringBuilder(itemTemplate());
         for (Key key : resource.keys()) {

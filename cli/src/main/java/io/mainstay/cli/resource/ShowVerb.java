@@ -3,6 +3,7 @@ package io.mainstay.cli.resource;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ public final class ShowVerb extends ResourceVerb {
     private String rowsField = "";
     private List<String> omitted = List.of();
     private boolean hasListOptions;
+    private boolean isKeyACursor;
 
     ShowVerb(Resource resource, String description, String example) {
         super(resource, "show", description, example);
@@ -44,6 +46,12 @@ public final class ShowVerb extends ResourceVerb {
         return this;
     }
 
+    /// Reads the resource from a list that accepts its key as the `cursor`.
+    public ShowVerb atCursor() {
+        isKeyACursor = true;
+        return this;
+    }
+
     /// Leaves fields out of the default table.
     public ShowVerb omitting(String... fields) {
         omitted = List.of(fields);
@@ -62,7 +70,7 @@ public final class ShowVerb extends ResourceVerb {
         columns.fields()
                 .forEach(
                         field -> fields.add(rowsField.isEmpty() ? field : rowsField + "." + field));
-        if (resource.isFoundInList()) {
+        if (resource.isFoundInList() || isKeyACursor) {
             resource.keys().forEach(key -> fields.add(key.field()));
             return fields.stream().map(field -> listRoute() + " response .items." + field).toList();
         }
@@ -81,9 +89,18 @@ public final class ShowVerb extends ResourceVerb {
 
     @Override
     protected int run(AdminClient client) {
-        Object found = find(client);
+        Object found = isKeyACursor ? findAtCursor(client) : find(client);
         show(found, () -> table(found));
         return ExitCode.OK;
+    }
+
+    private Object findAtCursor(AdminClient client) {
+        String field = resource.keys().getFirst().field();
+        String key = String.valueOf(parsed(field));
+        return ListItemFinder.find(
+                client.get(pagePath(key, 1)),
+                expand(resource.subject()),
+                item -> key.equals(CliJson.member(item, field)));
     }
 
     private TextTable table(@Nullable Object found) {

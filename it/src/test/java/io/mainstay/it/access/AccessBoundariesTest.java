@@ -484,4 +484,26 @@ class AccessBoundariesTest {
         // Its home is `default`, where it has no rights.
         api("bound-viewer", "GET /messaging/topics", "", 403);
     }
+
+    @Test
+    void mqttStateAndScheduledMessagesNeedAnOperatorWithFullPermissions() throws Exception {
+        node.createUser("partial", "OPERATOR", "team-a");
+        node.asRoot("http", "PUT", "/api/v1/messaging/permissions/partial", "{'read':'^own'}");
+        node.createUser("complete", "OPERATOR", "team-a");
+        node.permit("complete");
+        api("viewer", "GET /messaging/mqtt/sessions", "", 200);
+        api("viewer", "GET /messaging/jms/subscriptions", "", 200);
+        api("viewer", "DELETE /messaging/jms/subscriptions/s", "", 403);
+        for (String request :
+                List.of(
+                        "GET /messaging/mqtt/retained",
+                        "GET /messaging/jms/scheduled",
+                        "DELETE /messaging/mqtt/sessions/c",
+                        "DELETE /messaging/mqtt/retained/t",
+                        "DELETE /messaging/jms/scheduled/1-1")) {
+            api("viewer", request, "", 403);
+            api("partial", request, "", 403);
+            api("complete", request, "", request.startsWith("GET") ? 200 : 404);
+        }
+    }
 }

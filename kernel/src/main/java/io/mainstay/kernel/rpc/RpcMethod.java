@@ -52,6 +52,8 @@ public record RpcMethod<Q, A>(
         public static final int MESSAGING_READERS = 54;
         public static final int MESSAGING_CLIENTS = 55;
         public static final int MESSAGING_CLOSE = 56;
+        public static final int SCHEDULED_LIST = 214;
+        public static final int SCHEDULED_DELETE = 215;
 
         public static final int LOG_GROUPS = 60;
         public static final int LOG_GROUP = 61;

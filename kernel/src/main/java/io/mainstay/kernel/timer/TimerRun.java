@@ -302,19 +302,26 @@ final class TimerRun {
         }
     }
 
-    Cursor cursor() {
-        return new Cursor();
+    Cursor cursor(Timer from) {
+        return new Cursor(from);
     }
 
     /// Iterates over the remaining timers in order. Any change to the run invalidates it.
     final class Cursor {
-        private int block = -1;
+        private int block;
         private int at;
         private long[] longs = {};
         private @Nullable Timer current;
 
-        private Cursor() {
-            advance();
+        private Cursor(Timer from) {
+            block = blockOf(from.dueMs(), from.key());
+            if (block >= 0) {
+                at = blocks.get(block).front - 1;
+                longs = longs(blocks.get(block));
+            }
+            do {
+                advance();
+            } while (current != null && current.compareTo(from) < 0);
         }
 
         /// Returns the current timer, or `null` at the end.

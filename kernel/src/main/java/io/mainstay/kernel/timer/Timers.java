@@ -190,11 +190,17 @@ public final class Timers {
     /// Visits the timers in order until `visitor` returns false. The timers must not be changed
     /// meanwhile.
     public void forEach(Predicate<Timer> visitor) {
+        forEachFrom(Long.MIN_VALUE, Long.MIN_VALUE, visitor);
+    }
+
+    /// Like [#forEach], but skips the timers before this time and key without reading their blocks.
+    public void forEachFrom(long dueMs, long key, Predicate<Timer> visitor) {
+        Timer from = new Timer(dueMs, key, 0);
         List<TimerRun.Cursor> cursors = new ArrayList<>();
         for (TimerRun run : runs()) {
-            cursors.add(run.cursor());
+            cursors.add(run.cursor(from));
         }
-        var inTable = table.iterator();
+        var inTable = table.tailSet(from).iterator();
         Timer nextInTable = inTable.hasNext() ? inTable.next() : null;
         while (true) {
             Timer first = nextInTable;

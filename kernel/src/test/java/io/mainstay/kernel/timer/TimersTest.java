@@ -82,6 +82,10 @@ class TimersTest {
             }
             assertThat(timers.nextDueMs())
                     .isEqualTo(model.isEmpty() ? Long.MAX_VALUE : model.first().dueMs());
+            Timer from = new Timer(now + random.nextInt(10_000), key % 2 == 0 ? 0 : key, 0);
+            List<Timer> page = new ArrayList<>();
+            timers.forEachFrom(from.dueMs(), from.key(), each -> page.add(each) && page.size() < 7);
+            assertThat(page).isEqualTo(model.tailSet(from).stream().limit(7).toList());
             if (random.nextInt(500) == 0) {
                 timers = Timers.read(StoredInput.of(serialize(timers)), blocks, SMALL);
             }

@@ -14,6 +14,7 @@ import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
+import io.mainstay.messaging.mqtt.service.SessionLog;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -91,9 +92,7 @@ public final class MqttSession {
         this.receiveMaximum = receiveMaximum;
         this.vhost = new VhostId(client.vhostName(), client.vhost().incarnation());
         this.connection =
-                service.store
-                        .log()
-                        .register(isTakeover -> transport.execute(() -> onEvicted(isTakeover)));
+                service.store.log().register(cause -> transport.execute(() -> onEvicted(cause)));
     }
 
     public static boolean isValidClientId(String clientId) {
@@ -328,7 +327,7 @@ public final class MqttSession {
                                         () -> {
                                             if (result.status()
                                                     == ChangeResult.Status.DISCONNECTED) {
-                                                onEvicted(false);
+                                                onEvicted(SessionLog.Eviction.LEASE_ENDED);
                                             }
                                             done.accept(result);
                                         }));
@@ -396,15 +395,18 @@ public final class MqttSession {
                 Kind.UNAVAILABLE, "The session is unavailable at this node; connect again");
     }
 
-    private void onEvicted(boolean isTakeover) {
+    private void onEvicted(SessionLog.Eviction cause) {
         if (isClosing) {
             return;
         }
         isClosing = true;
-        if (isTakeover) {
-            transport.onTakenOver();
-        } else {
-            transport.fail(lostError());
+        switch (cause) {
+            case TAKEN_OVER -> transport.onTakenOver();
+            case DELETED ->
+                    transport.fail(
+                            new ClientException(
+                                    Kind.FORCED, "An operator has deleted the session"));
+            case LEASE_ENDED -> transport.fail(lostError());
         }
     }
 

@@ -27,6 +27,7 @@ import io.mainstay.kernel.tier.TieredStorage;
 import io.mainstay.kernel.timer.ClusterClock;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.topology.command.TopologyCommand;
@@ -209,6 +210,9 @@ public final class MessagingDomain implements Domain {
                         services.get(GroupDirectory.class)::leader));
         messaging.setFinalizedCheck(service::isFinalized);
         services.register(Messaging.class, messaging);
+        services.register(
+                ScheduledMessages.class,
+                messaging.serveScheduledMessages(services.get(ServiceRuntime.class)));
         TopicFanout fanout =
                 new TopicFanout(messaging, fanoutThread, context.platform().random().nextLong());
         services.get(ServiceRuntime.class).every(TopicFanout.CLEANUP_INTERVAL, fanout::cleanUp);

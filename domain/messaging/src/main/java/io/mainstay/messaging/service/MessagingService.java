@@ -24,6 +24,7 @@ import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
@@ -293,6 +294,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
         topology = clusterTopology;
         topologyNotifier.setClusterTopology(clusterTopology);
         stats.startClusterSync(rpc, runtime);
+    }
+
+    ScheduledMessages serveScheduledMessages(ServiceRuntime runtime) {
+        return new ScheduledMessageService(runtime.leaderCalls(), hosted);
     }
 
     /// Returns the service for topic-backed streams.

@@ -19,11 +19,13 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MqttAdmin;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.mqtt.LeaderQueueAccess;
 import io.mainstay.messaging.mqtt.MqttService;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
+import io.mainstay.messaging.mqtt.service.MqttAdminService;
 import io.mainstay.messaging.mqtt.service.MqttMemory;
 import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
@@ -131,6 +133,7 @@ public final class MqttDomain implements Domain {
                         () -> context.placement().placement().level() >= FormatLevel.V0_4);
         service.registerChecks(services.get(HealthChecks.class));
         services.register(MqttService.class, service);
+        services.register(MqttAdmin.class, new MqttAdminService(machines));
     }
 
     @Override

@@ -3058,6 +3058,186 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/mqtt/sessions:
+    parameters:
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: mqttSessions
+      summary: Lists MQTT sessions, ordered by client id. Requires the VIEWER role.
+      parameters:
+        - { name: prefix, in: query, description: "The start of the client ids.", schema: { type: string } }
+        - { name: cursor, in: query, description: "The `cursor` of the previous page.", schema: { type: string } }
+        - $ref: "#/components/parameters/PageSize"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/MqttSessions" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/mqtt/sessions/{clientId}:
+    parameters:
+      - { name: clientId, in: path, required: true, schema: { type: string } }
+      - $ref: "#/components/parameters/Vhost"
+    delete:
+      tags: [messaging]
+      operationId: deleteMqttSession
+      summary: Deletes an MQTT session with its subscriptions and messages, closes its connection and publishes its will. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/mqtt/retained:
+    parameters:
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: retainedMessages
+      summary: Lists retained MQTT messages, ordered by topic. Requires the OPERATOR role.
+      parameters:
+        - { name: prefix, in: query, description: "The start of the topics.", schema: { type: string } }
+        - { name: cursor, in: query, description: "The `cursor` of the previous page.", schema: { type: string } }
+        - $ref: "#/components/parameters/PageSize"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RetainedMessages" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/mqtt/retained/{topic}:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - $ref: "#/components/parameters/Vhost"
+    delete:
+      tags: [messaging]
+      operationId: deleteRetainedMessage
+      summary: Deletes the retained message of one topic, whose slashes are percent-encoded. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/subscriptions:
+    parameters:
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: durableSubscriptions
+      summary: Lists durable JMS subscriptions. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DurableSubscription" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/subscriptions/{subscription}:
+    parameters:
+      - { name: subscription, in: path, required: true, schema: { type: string } }
+      - $ref: "#/components/parameters/Vhost"
+    delete:
+      tags: [messaging]
+      operationId: deleteDurableSubscription
+      summary: Deletes a durable JMS subscription with its messages. Requires the OPERATOR role.
+      parameters:
+        - { name: clientId, in: query, description: "Omitted for a subscription without a client id.", schema: { type: string } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Count" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The subscription has a consumer.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/scheduled:
+    parameters:
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: scheduledMessages
+      summary: Lists scheduled messages, earliest first. Requires the OPERATOR role.
+      parameters:
+        - { name: exchange, in: query, description: "An exchange of the type `x-delayed-message`.", schema: { type: string, default: amq.scheduler } }
+        - { name: cursor, in: query, description: "The `cursor` of the previous page.", schema: { type: string } }
+        - $ref: "#/components/parameters/PageSize"
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ScheduledMessages" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/scheduled/{id}:
+    parameters:
+      - { name: id, in: path, required: true, schema: { type: string } }
+      - $ref: "#/components/parameters/Vhost"
+    delete:
+      tags: [messaging]
+      operationId: deleteScheduledMessage
+      summary: Deletes a scheduled message. Requires the OPERATOR role.
+      parameters:
+        - { name: exchange, in: query, description: "An exchange of the type `x-delayed-message`.", schema: { type: string, default: amq.scheduler } }
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The message is being delivered, or the cluster is below format level 6.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/queues:
     parameters:
       - $ref: "#/components/parameters/Vhost"
@@ -5303,6 +5483,83 @@ components:
         label: { type: string }
         token: { type: string }
         revision: { type: integer }
+    MqttSession:
+      description: An MQTT session.
+      type: object
+      required: [clientId, user, connected, subscriptions, filters, ready, unacked]
+      properties:
+        clientId: { type: string }
+        user: { type: string }
+        connected: { type: boolean }
+        disconnectedMs: { type: integer, description: "Unix time; absent while it is connected." }
+        expiresMs: { type: integer, description: "Unix time; absent while it is connected." }
+        subscriptions: { type: integer }
+        filters: { type: array, items: { type: string }, description: "The topic filters of the first 20 subscriptions." }
+        queue: { type: string, description: "The queue of its QoS 1 and 2 messages." }
+        ready: { type: integer }
+        unacked: { type: integer }
+    MqttSessions:
+      description: A page of MQTT sessions.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/MqttSession" } }
+        cursor: { type: string, description: "Selects the next page; absent on the last." }
+    RetainedMessage:
+      description: A retained MQTT message.
+      type: object
+      required: [topic, qos, bytes, payload, encoding, truncated]
+      properties:
+        topic: { type: string }
+        qos: { type: integer }
+        expiresMs: { type: integer, description: "Unix time." }
+        bytes: { type: integer, description: "The size of the whole payload." }
+        payload: { type: string, description: "Its start, of at most 256 bytes." }
+        encoding: { type: string, description: "`text` or `base64`." }
+        truncated: { type: boolean }
+    RetainedMessages:
+      description: A page of retained messages.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/RetainedMessage" } }
+        cursor: { type: string, description: "Selects the next page; absent on the last." }
+    DurableSubscription:
+      description: A durable JMS subscription.
+      type: object
+      required: [name, clientId, topic, shared, noLocal, queue, consumers, ready, unacked]
+      properties:
+        name: { type: string }
+        clientId: { type: string, description: "Empty if it has none." }
+        topic: { type: string }
+        selector: { type: string }
+        shared: { type: boolean }
+        noLocal: { type: boolean }
+        queue: { type: string }
+        consumers: { type: integer }
+        ready: { type: integer }
+        unacked: { type: integer }
+    ScheduledMessage:
+      description: A scheduled message. It has no exchange and routing key if it cannot be read.
+      type: object
+      required: [id, dueMs, bytes, payload, encoding, truncated]
+      properties:
+        id: { type: string }
+        dueMs: { type: integer, description: "Unix time." }
+        exchange: { type: string, description: "Empty for a JMS queue, and `amq.topic` for a topic." }
+        routingKey: { type: string, description: "The name of the JMS destination." }
+        messageId: { type: string }
+        bytes: { type: integer, description: "The size of the whole payload." }
+        payload: { type: string, description: "Its start, of at most 256 bytes." }
+        encoding: { type: string, description: "`text` or `base64`." }
+        truncated: { type: boolean }
+    ScheduledMessages:
+      description: A page of scheduled messages.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/ScheduledMessage" } }
+        cursor: { type: string, description: "Selects the next page; absent on the last." }
     Changed:
       description: A durable change.
       type: object

@@ -8,7 +8,8 @@ import java.util.List;
 /// The reply to a [MqttCommand.Batch].
 ///
 /// @param isFenced whether the lease has ended, and with it all its connections
-/// @param evicted the node's connections whose sessions were taken over since its previous batch
+/// @param evicted the node's connections whose sessions were taken over since its previous batch.
+///     The number is negated if an operator deleted the session
 @Encoded
 public record BatchReply(boolean isFenced, List<ChangeResult> results, List<Long> evicted) {
 
@@ -16,4 +17,12 @@ public record BatchReply(boolean isFenced, List<ChangeResult> results, List<Long
 
     public static final BatchReply EMPTY = new BatchReply(false, List.of(), List.of());
     public static final BatchReply FENCED = new BatchReply(true, List.of(), List.of());
+
+    /// Returns the reply to a deletion.
+    public static BatchReply ofDeletion(boolean existed) {
+        return new BatchReply(
+                false,
+                List.of(existed ? ChangeResult.OK : ChangeResult.of(ChangeResult.Status.NOT_FOUND)),
+                List.of());
+    }
 }

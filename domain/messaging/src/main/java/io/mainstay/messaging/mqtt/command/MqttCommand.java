@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.FormatLevel;
 
 import java.util.List;
 
-/// A command of the MQTT state machine. Each is safe to repeat.
+/// A command of the MQTT state machine. Each is safe to repeat, except an operator's deletions.
 @Encoded
 @Since(MqttCommand.LEVEL)
 public sealed interface MqttCommand {
@@ -50,6 +50,16 @@ public sealed interface MqttCommand {
     /// Forgets which messages were staged, because restored queues may reuse their sequences.
     @Tag(6)
     record ClearClaims() implements MqttCommand {}
+
+    /// Ends a session for an operator. The reply has one result, `OK` or `NOT_FOUND`.
+    @Tag(7)
+    @Since(FormatLevel.V0_4)
+    record DeleteSession(VhostId vhost, String clientId) implements MqttCommand {}
+
+    /// Removes a retained message for an operator. The reply is like that of [DeleteSession].
+    @Tag(8)
+    @Since(FormatLevel.V0_4)
+    record DeleteRetained(VhostId vhost, String topic) implements MqttCommand {}
 
     /// Whether sessions may refer to messages in the command.
     default boolean staysInLog() {

@@ -103,6 +103,8 @@ public final class MqttStore implements AutoCloseable {
                 .query(SESSION)
                 .query(RETAINED)
                 .query(FIRST_IN_OUTBOX)
+                .query(MqttAdminService.SESSIONS)
+                .query(MqttAdminService.RETAINED)
                 .build();
     }
 

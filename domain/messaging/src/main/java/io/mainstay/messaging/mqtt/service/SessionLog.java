@@ -33,8 +33,14 @@ public final class SessionLog {
 
     /// A connection that holds a session.
     public interface Holder {
-        /// @param isTakeover false if the node's lease has ended
-        void onEvicted(boolean isTakeover);
+        void onEvicted(Eviction cause);
+    }
+
+    /// The cause of a connection losing its session.
+    public enum Eviction {
+        TAKEN_OVER,
+        DELETED,
+        LEASE_ENDED
     }
 
     private record Pending(MqttCommand.Operation operation, Consumer<ChangeResult> done) {}
@@ -150,8 +156,8 @@ public final class SessionLog {
             flight = null;
             // First, so that a connection knows why its later changes fail.
             for (long connection : reply.evicted()) {
-                if (holders.remove(connection) instanceof Holder holder) {
-                    holder.onEvicted(true);
+                if (holders.remove(Math.abs(connection)) instanceof Holder holder) {
+                    holder.onEvicted(connection < 0 ? Eviction.DELETED : Eviction.TAKEN_OVER);
                 }
             }
             for (int i = 0; i < sent.changes.size(); i++) {
@@ -164,7 +170,7 @@ public final class SessionLog {
         lease++;
         lastNumber = 0;
         flight = null;
-        holders.values().forEach(holder -> holder.onEvicted(false));
+        holders.values().forEach(holder -> holder.onEvicted(Eviction.LEASE_ENDED));
         holders.clear();
         waiting.addAll(last.changes);
         waiting.forEach(

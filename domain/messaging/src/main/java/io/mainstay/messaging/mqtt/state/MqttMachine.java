@@ -8,6 +8,7 @@ import io.mainstay.common.memory.NamespaceBytes;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.SmallMachine;
+import io.mainstay.messaging.api.MqttAdmin;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
@@ -64,6 +65,9 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
 
     @Encoded
     public record SessionName(VhostId vhost, String clientId) {}
+
+    @Encoded
+    public record ListRequest(VhostId vhost, MqttAdmin.NameRange range) {}
 
     /// @param lastId all subscriptions that are made later have higher ids
     @Encoded
@@ -166,6 +170,12 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
             case MqttCommand.Forwarded forwarded -> state.outbox.remove(forwarded);
             case MqttCommand.DropVhost(VhostId vhost) -> state.drop(vhost);
             case MqttCommand.ClearClaims() -> state.claims.clear();
+            case MqttCommand.DeleteSession(VhostId vhost, String clientId) ->
+                    reply = BatchReply.ofDeletion(state.delete(new VhostKey(vhost, clientId)));
+            case MqttCommand.DeleteRetained(VhostId vhost, String topic) ->
+                    reply =
+                            BatchReply.ofDeletion(
+                                    state.retained.remove(new VhostKey(vhost, topic)));
         }
         List<Runnable> effects = new ArrayList<>();
         if (state.outbox.bytes() > outboxBytes) {
@@ -267,6 +277,16 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
                         state.lastId,
                         List.copyOf(session.subscriptions()),
                         List.copyOf(session.staged()));
+    }
+
+    public List<MqttAdmin.SessionSummary> listSessions(ListRequest request) {
+        return VhostKey.select(state.sessions, request.vhost, request.range).stream()
+                .map(StoredSession::summary)
+                .toList();
+    }
+
+    public List<MqttAdmin.RetainedSummary> listRetained(ListRequest request) {
+        return state.retained.list(request.vhost, request.range);
     }
 
     public RetainedStore.Page retained(RetainedStore.PageRequest request) {

@@ -141,6 +141,20 @@ final class MqttState {
         }
     }
 
+    /// Removes a session even if it is connected, and returns whether it existed.
+    boolean delete(VhostKey key) {
+        StoredSession session = sessions.get(key);
+        if (session == null) {
+            return false;
+        }
+        if (session.node != StoredSession.OFFLINE) {
+            leaseOf(session).evicted.add(-session.connection);
+            detach(session);
+        }
+        remove(session);
+        return true;
+    }
+
     void endLease(int node) {
         NodeLease lease = leases.get(node);
         if (lease != null) {

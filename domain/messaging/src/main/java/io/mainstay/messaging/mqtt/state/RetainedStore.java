@@ -4,12 +4,15 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.memory.NamespaceBytes;
+import io.mainstay.messaging.api.MqttAdmin;
+import io.mainstay.messaging.api.PayloadPreview;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,13 +67,29 @@ public final class RetainedStore {
         return true;
     }
 
-    private void remove(VhostKey key) {
+    /// Returns whether the topic had a message.
+    boolean remove(VhostKey key) {
         MqttApplicationMessage old = messages.remove(key);
         if (old != null) {
             bytes -= old.weight();
             namespaceBytes.add(key.vhost().namespace(), -old.weight());
             deadlines.remove(new Deadline(old.expiresMs(), key));
         }
+        return old != null;
+    }
+
+    List<MqttAdmin.RetainedSummary> list(VhostId vhost, MqttAdmin.NameRange range) {
+        return VhostKey.select(messages, vhost, range).stream()
+                .map(RetainedStore::summaryOf)
+                .toList();
+    }
+
+    private static MqttAdmin.RetainedSummary summaryOf(MqttApplicationMessage message) {
+        return new MqttAdmin.RetainedSummary(
+                message.topic(),
+                message.qos(),
+                message.expiresMs(),
+                PayloadPreview.of(message.payload().length, ByteBuffer.wrap(message.payload())));
     }
 
     /// Returns the next matching messages. The work is bounded, so a page before the last may be empty.

@@ -3,10 +3,12 @@ package io.mainstay.messaging.mqtt.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.codec.FieldCodec;
+import io.mainstay.messaging.api.MqttAdmin;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.StagedDelivery;
 import io.mainstay.messaging.mqtt.command.StoredSubscription;
+import io.mainstay.messaging.mqtt.rules.MqttTopics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +162,19 @@ final class StoredSession {
         staged = List.of();
         stagedBytes = 0;
         located.forEach(this::stage);
+    }
+
+    MqttAdmin.SessionSummary summary() {
+        return new MqttAdmin.SessionSummary(
+                key.name(),
+                user,
+                node != OFFLINE,
+                disconnectedMs,
+                expiryMs,
+                subscriptions.size(),
+                subscriptions.keySet().stream().limit(MqttAdmin.MAX_LISTED_FILTERS).toList(),
+                MqttTopics.sessionQueue(key.name(), id),
+                staged.size());
     }
 
     void write(FieldWriter out) {

@@ -1,7 +1,9 @@
 package io.mainstay.messaging.queue.delay;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -12,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Manages the delayed exchanges of one data group (a raft group that stores queues) on its leader.
 /// A delayed exchange holds each message until its `x-delay` has passed. Apply thread only.
@@ -107,6 +110,31 @@ public final class DelayedExchangeManager {
             dirty.remove(exchange);
             context.removeStats(id);
         }
+    }
+
+    /// Serves [ScheduledMessages#list]. `done` runs on a reader thread.
+    public void listMessages(
+            long exchange,
+            ScheduledMessages.Id from,
+            int limit,
+            Consumer<List<ScheduledMessages.Summary>> done) {
+        DelayedExchangeState state = machine.delayedExchange(exchange);
+        new DelayedMessagePreviewer(context.messageLoader())
+                .read(
+                        state == null ? List.of() : state.list(from.dueMs(), from.address(), limit),
+                        done);
+    }
+
+    /// Serves [ScheduledMessages#delete], or returns false if this node does not lead the exchange.
+    public boolean deleteMessage(
+            long exchange,
+            ScheduledMessages.Id id,
+            Consumer<Result<ScheduledMessages.Deletion>> done) {
+        LeaderDelayedExchange led = exchanges.get(exchange);
+        if (led != null) {
+            led.delete(id, done);
+        }
+        return led != null;
     }
 
     /// Drops all exchanges after this node has lost leadership.

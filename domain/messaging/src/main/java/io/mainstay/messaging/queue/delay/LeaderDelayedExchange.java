@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.delay;
 
+import io.mainstay.common.Result;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
@@ -8,6 +9,8 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.RoutedMessage;
 import io.mainstay.messaging.api.ScheduledDelivery;
+import io.mainstay.messaging.api.ScheduledMessages;
+import io.mainstay.messaging.api.ScheduledMessages.Deletion;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.DeathHeaders;
 import io.mainstay.messaging.message.DelayHeader;
@@ -35,7 +38,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// A delayed exchange on its leader. Routes due messages with the bindings that exist at that time.
 ///
@@ -71,6 +77,9 @@ final class LeaderDelayedExchange {
 
     /// The addresses of messages that cannot be read.
     private final LongHashSet unreadable = new LongHashSet();
+
+    /// The callbacks of the deletions in flight, by address.
+    private final Map<Long, Consumer<Result<Deletion>>> deletions = new TreeMap<>();
 
     private boolean reading;
     private boolean settling;
@@ -115,6 +124,34 @@ final class LeaderDelayedExchange {
         closed = true;
         state = null;
         backlog.close();
+        deletions
+                .values()
+                .forEach(
+                        done ->
+                                done.accept(
+                                        new Result.Unknown<>(
+                                                "The exchange lost its leader or was deleted; the message may have been deleted")));
+        deletions.clear();
+    }
+
+    /// Settles a message without routing it. It counts as in flight, so it cannot become due
+    /// meanwhile.
+    void delete(ScheduledMessages.Id id, Consumer<Result<Deletion>> done) {
+        DelayedMessage message = state == null ? null : state.find(id.dueMs(), id.address());
+        if (message == null) {
+            done.accept(new Result.Applied<>(Deletion.NOT_FOUND));
+        } else if (inFlight.containsKey(id.address())) {
+            done.accept(new Result.Applied<>(Deletion.IN_FLIGHT));
+        } else {
+            inFlight.put(id.address(), 0);
+            deletions.put(id.address(), done);
+            context.submit(
+                    () -> {
+                        if (!closed) {
+                            markRouted(message);
+                        }
+                    });
+        }
     }
 
     boolean isDrained() {
@@ -426,6 +463,10 @@ final class LeaderDelayedExchange {
             settling = false;
             for (int i = 1; i < keys.length; i += 2) {
                 removeInFlight(keys[i]);
+                Consumer<Result<Deletion>> deletion = deletions.remove(keys[i]);
+                if (deletion != null) {
+                    deletion.accept(new Result.Applied<>(Deletion.DELETED));
+                }
             }
             manager.markDirty(this);
         } else {

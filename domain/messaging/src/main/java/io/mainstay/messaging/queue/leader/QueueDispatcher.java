@@ -104,6 +104,11 @@ public final class QueueDispatcher {
         return queues;
     }
 
+    /// Apply thread only.
+    public DelayedExchangeManager delayedExchanges() {
+        return delayedExchanges;
+    }
+
     /// Creates the listener to register with the group's state machine.
     public QueueStateListener newStateListener() {
         return new DispatcherStateListener(this, queues, delayedExchanges);

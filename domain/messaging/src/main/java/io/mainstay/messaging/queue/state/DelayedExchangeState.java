@@ -5,6 +5,10 @@ import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -91,6 +95,24 @@ public final class DelayedExchangeState {
     /// change meanwhile.
     public void forEach(Predicate<DelayedMessage> visitor) {
         timers.forEach(timer -> visitor.test(DelayedMessage.of(timer)));
+    }
+
+    /// Returns up to `limit` messages in order, starting at this due time and address.
+    public List<DelayedMessage> list(long dueMs, long address, int limit) {
+        List<DelayedMessage> found = new ArrayList<>();
+        timers.forEachFrom(
+                dueMs,
+                address,
+                timer -> {
+                    found.add(DelayedMessage.of(timer));
+                    return found.size() < limit;
+                });
+        return found;
+    }
+
+    public @Nullable DelayedMessage find(long dueMs, long address) {
+        Timer found = timers.find(dueMs, address);
+        return found == null ? null : DelayedMessage.of(found);
     }
 
     /// Returns the lowest address of a waiting message.

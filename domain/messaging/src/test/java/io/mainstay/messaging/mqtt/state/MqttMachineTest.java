@@ -2,6 +2,7 @@ package io.mainstay.messaging.mqtt.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.api.MqttAdmin;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
@@ -39,7 +40,7 @@ class MqttMachineTest {
                                         0,
                                         timeMs,
                                         restored.decode(
-                                                MqttCommand.LEVEL,
+                                                MqttCommand.CODEC.levelOf(command),
                                                 MqttCommand.CODEC.encode(command)))
                                 .reply())
                 .isEqualTo(reply);
@@ -289,5 +290,40 @@ class MqttMachineTest {
                 .isEqualTo(
                         new MqttMachine.Stats(
                                 0, 0, 0, 0, 0, 0, LIMIT_BYTES, Long.MAX_VALUE, List.of()));
+    }
+
+    @Test
+    void deletionsReleaseAllMemoryOnBothReplicas() {
+        apply(new MqttCommand.Batch(1, 7, ++batchNumber, LIMIT_BYTES, List.of()));
+        for (int i = 0; i < 1_000; i++) {
+            apply(
+                    new MqttCommand.Batch(
+                            1,
+                            7,
+                            ++batchNumber,
+                            LIMIT_BYTES,
+                            List.of(new MqttCommand.Operation(1 + random.nextInt(3), change()))));
+            if (i % 50 == 49) {
+                deleteAll(new VhostId("/", 0));
+                deleteAll(new VhostId("/", 1));
+                forwardAll();
+                MqttMachine.Stats stats = machine.stats();
+                assertThat(
+                                List.of(
+                                        stats.sessionBytes(),
+                                        stats.stagedBytes(),
+                                        stats.retainedBytes()))
+                        .containsOnly(0L);
+                assertThat(stats.leases()).isEmpty();
+            }
+        }
+    }
+
+    private void deleteAll(VhostId vhost) {
+        var all = new MqttMachine.ListRequest(vhost, new MqttAdmin.NameRange("", "", 100));
+        machine.listSessions(all)
+                .forEach(each -> apply(new MqttCommand.DeleteSession(vhost, each.clientId())));
+        machine.listRetained(all)
+                .forEach(each -> apply(new MqttCommand.DeleteRetained(vhost, each.topic())));
     }
 }

@@ -12,6 +12,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueView;
@@ -26,6 +27,7 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Shared helpers for the messaging routes: checks that messaging is available, resolves the
@@ -111,6 +113,41 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 handler.run(request, messaging, vhost);
             }
         };
+    }
+
+    /// Runs the handler only if all nodes know the requests and commands of release 0.4.0.
+    static VhostHandler ifFormatLevel6(VhostHandler handler) {
+        return (request, messaging, vhost) -> {
+            if (messaging.formatLevel() >= FormatLevel.V0_4) {
+                handler.run(request, messaging, vhost);
+            } else {
+                request.respondError(
+                        409,
+                        "not-finalized",
+                        "this operation requires format level 6: upgrade all nodes, then run 'mainstay cluster finalize'",
+                        "");
+            }
+        };
+    }
+
+    /// Returns a callback for any thread, which audits a deletion and responds to it.
+    ///
+    /// @param description names the deleted resource
+    static Consumer<Result<Boolean>> respondToDeletion(AdminRequest request, String description) {
+        Consumer<Result<Boolean>> respond =
+                request.audited(
+                        "removal of " + description,
+                        result ->
+                                request.respondTo(
+                                        result,
+                                        "NOT_FOUND",
+                                        _ -> request.respond(200, new ChangedTopologyJson(true))));
+        return result ->
+                respond.accept(
+                        result instanceof Result.Applied(Boolean existed) && !existed
+                                ? new Result.Rejected<>(
+                                        Result.Kind.NOT_FOUND, description + " not found")
+                                : result);
     }
 
     static String vhostName(AdminRequest request) throws BadRequestException {

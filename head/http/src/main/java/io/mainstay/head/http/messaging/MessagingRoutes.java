@@ -6,7 +6,9 @@ import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.MqttAdmin;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.api.ScheduledMessages;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,11 @@ public final class MessagingRoutes {
         routes.addAll(new QueueCalls(rates).routes(support));
         routes.addAll(MessageCalls.routes(support, context.get(PublishAlarm.class)::activeReason));
         routes.addAll(new ConnectionCalls(rates).routes(support));
+        routes.addAll(new MqttCalls(() -> context.get(MqttAdmin.class)).routes(support));
+        routes.addAll(DurableSubscriptionCalls.routes(support));
+        routes.addAll(
+                new ScheduledMessageCalls(() -> context.get(ScheduledMessages.class))
+                        .routes(support));
         routes.addAll(
                 new DefinitionCalls(context.find(BrokerDefinitions.class), access, context.ports())
                         .routes());

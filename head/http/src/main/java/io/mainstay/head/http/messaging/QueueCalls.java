@@ -235,7 +235,7 @@ final class QueueCalls {
         }
     }
 
-    private static Consumer<CountOutcome> respondWithCount(AdminRequest request, String label) {
+    static Consumer<CountOutcome> respondWithCount(AdminRequest request, String label) {
         return outcome -> {
             switch (outcome) {
                 case CountOutcome.Done(long messages) -> {

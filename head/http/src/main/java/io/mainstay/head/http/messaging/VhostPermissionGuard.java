@@ -39,6 +39,22 @@ final class VhostPermissionGuard {
         return queue == null || authorizeTargets(request, messaging, List.of(queue));
     }
 
+    /// Authorizes reading or deleting messages that may be for any queue or topic of a virtual host.
+    static boolean authorizeAllMessages(
+            AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (!request.isSubjectToAcls()
+                || messaging
+                        .topology()
+                        .view()
+                        .hasFullPermissions(request.principal().name(), vhost.name())) {
+            return true;
+        }
+        request.denyByAcl(
+                "access all messages in virtual host '%s', which needs '.*' to configure, write and read, and no topic permissions"
+                        .formatted(vhost.name()));
+        return false;
+    }
+
     /// Authorizes using the topics that the queues expose or deliver to.
     static boolean authorizeTargets(
             AdminRequest request, Messaging messaging, Collection<QueueView> queues) {

@@ -1,5 +1,5 @@
-import { type Column, DataTable } from "../data-table";
-import { useListControls } from "../paging";
+import { type Column, DataTable } from "./data-table";
+import { useListControls } from "./paging";
 
 interface Props<T> {
   page: { items: T[]; cursor?: string };

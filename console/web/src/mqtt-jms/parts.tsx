@@ -1,0 +1,114 @@
+import type { ComponentType } from "preact";
+import { useState } from "preact/hooks";
+import { CursorTable } from "../cursor-table";
+import type { Column } from "../data-table";
+import { Dialog } from "../dialog";
+import { link } from "../hash-router";
+import { live, useLive } from "../live";
+import { Tabs } from "../page-parts";
+import { VhostSelector } from "../paging";
+import { usePolled } from "../polling";
+import { Search } from "../search";
+import { StatusMessage } from "../status-message";
+import { plainText, Text } from "../text";
+
+const POLL_INTERVAL_MS = 2_000;
+
+export interface Tab {
+  name: string;
+  title: string;
+  List: ComponentType<{ vhost: string }>;
+}
+
+/** A page with the path `tab/vhost`. */
+export function ProtocolPage({ title, tabs, names }: { title: string; tabs: [Tab, ...Tab[]]; names: string[] }) {
+  const page = title.toLowerCase();
+  const { name, List } = tabs.find((tab) => tab.name === names[0]) ?? tabs[0];
+  const vhost = names[1] || live.defaultVhost;
+  return (
+    <>
+      <div class="title">
+        <h1>{title}</h1>
+        <VhostSelector page={[page, name]} vhost={vhost} />
+      </div>
+      <Tabs titles={Object.fromEntries(tabs.map((tab) => [tab.name, tab.title]))} current={name} href={(tab) => link(page, tab, vhost)} />
+      <List key={vhost} vhost={vhost} />
+    </>
+  );
+}
+
+interface Deletion<T> {
+  noun: string;
+  nameOf: (item: T) => string;
+  /** The consequences of deleting an item. */
+  warning: string;
+  remove: (item: T) => Promise<unknown>;
+}
+
+/** Returns a column of delete buttons, their dialog, and an epoch that increases with each deletion. */
+export function useDeletion<T>({ noun, nameOf, warning, remove }: Deletion<T>) {
+  useLive();
+  const [selected, setSelected] = useState<T | null>(null);
+  const [epoch, setEpoch] = useState(0);
+  const [statusText, setStatusText] = useState("");
+  const button = (item: T) => (
+    <button type="button" class="danger" aria-label={`Delete ${noun} ${plainText(nameOf(item))}`} onClick={() => setSelected(item)}>Delete…</button>
+  );
+  const run = async (item: T) => {
+    await remove(item);
+    setStatusText(`The ${noun} ${plainText(nameOf(item))} was deleted.`);
+    setEpoch((n) => n + 1);
+  };
+  const dialog = (
+    <>
+      <StatusMessage text={statusText} />
+      {selected !== null && (
+        <Dialog title={`Delete ${noun}`} action="Delete" danger close={() => setSelected(null)} run={() => run(selected)}>
+          <p>This deletes the {noun} <Text value={nameOf(selected)} />. {warning}</p>
+        </Dialog>
+      )}
+    </>
+  );
+  const actions: Column<T>[] = live.canWrite ? [{ title: "", cell: button }] : [];
+  return { actions, dialog, epoch };
+}
+
+interface CursorListProps<T> extends Deletion<T> {
+  read: (cursor: string, prefix: string) => Promise<{ items: T[]; cursor?: string }>;
+  columns: Column<T>[];
+  /** The label of the search field, if the list can be filtered by prefix. */
+  search?: string;
+}
+
+/** A list that is paged by cursor, and whose items can be deleted. */
+export function CursorList<T>({ read, columns, search, ...deletion }: CursorListProps<T>) {
+  const [cursors, setCursors] = useState<string[]>([]);
+  const [prefix, setPrefix] = useState("");
+  const { actions, dialog, epoch } = useDeletion(deletion);
+  const cursor = cursors[0] ?? "";
+  const { value: page, notFound, problem } = usePolled(JSON.stringify([cursor, prefix]), () => read(cursor, prefix), epoch, POLL_INTERVAL_MS);
+  const find = (value: string) => {
+    setPrefix(value);
+    setCursors([]);
+  };
+  return (
+    <>
+      {search !== undefined && <div class="title toolbar"><Search label={search} value={prefix} onInput={find} /></div>}
+      {dialog}
+      {notFound || problem !== "" ? (
+        <p class="panel notice">{notFound ? "This virtual host does not exist." : problem}</p>
+      ) : (
+        page !== null && <CursorTable page={page} columns={[...columns, ...actions]} empty={`No ${deletion.noun}s.`} cursors={cursors} setCursors={setCursors} />
+      )}
+    </>
+  );
+}
+
+export function PayloadStart({ of }: { of: { payload: string; encoding: string; truncated: boolean } }) {
+  return (
+    <>
+      <code><Text value={of.payload + (of.truncated ? "…" : "")} /></code>
+      {of.encoding === "base64" && <span class="tag">base64</span>}
+    </>
+  );
+}
