@@ -151,7 +151,8 @@ abstract class ActiveMqClientCases extends JmsCases {
         Message dead = expect(deadLetters("text"), name);
         assertThat(((ActiveMQMessage) dead).getOriginalDestination()).isEqualTo(queue);
         assertThat(dead.getStringProperty("dlqDeliveryFailureCause"))
-                .startsWith("java.lang.Throwable: ");
+                .startsWith("java.lang.Throwable: ")
+                .contains("RedeliveryPolicy");
     }
 
     private MessageConsumer deadLetters(String field) throws JMSException {

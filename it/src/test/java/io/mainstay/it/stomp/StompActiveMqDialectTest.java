@@ -82,8 +82,20 @@ class StompActiveMqDialectTest extends ActiveMqDialectCases {
         client.call("NACK|id:" + expect(client, "m").header("ack") + transaction);
         client.call("COMMIT|transaction:t");
         RawStompClient deadLetters = subscribeToDeadLetters();
-        deadLetters.call("NACK|id:" + expect(deadLetters, "m").header("ack"));
-        expect(deadLetters, "m");
+        deadLetters.fail("NACK|id:" + expect(deadLetters, "m").header("ack"));
+        expect(subscribeToDeadLetters(), "m");
+    }
+
+    @Test
+    void nackKeepsTheMessageIfTheDeadLetterQueueIsDeletedBeforeTheCommit() throws Exception {
+        send(queue, "m");
+        RawStompClient client = subscribe(queue);
+        client.call("BEGIN|transaction:t");
+        client.call("NACK|transaction:t|id:" + expect(client, "m").header("ack"));
+        channel.queueDelete("ActiveMQ.DLQ");
+        client.call("COMMIT|transaction:t");
+        client.call("NACK|id:" + expect(client, "m").header("ack"));
+        expect(subscribeToDeadLetters(), "m");
     }
 
     @ParameterizedTest
@@ -93,13 +105,12 @@ class StompActiveMqDialectTest extends ActiveMqDialectCases {
                 "/queue/NAME|x-dead-letter-exchange:amq.direct",
                 "/queue/NAME|x-dead-letter-exchange:missing|x-queue-type:quorum|x-delivery-limit:1"
             })
-    void nackKeepsAMessageThatHasNoDeadLetterQueue(String template) throws Exception {
+    void nackWithoutADeadLetterRouteUsesTheDefaultQueue(String template) throws Exception {
         String destination = template.replace("NAME", name);
         RawStompClient client = subscribe(destination);
         send(destination, "m");
-        for (int i = 0; i < 4; i++) {
-            client.call("NACK|id:" + expect(client, "m").header("ack"));
-        }
+        client.call("NACK|id:" + expect(client, "m").header("ack"));
+        expect(subscribeToDeadLetters(), "m");
     }
 
     @Test

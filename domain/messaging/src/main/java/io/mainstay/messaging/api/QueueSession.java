@@ -146,8 +146,9 @@ public interface QueueSession extends AutoCloseable {
         RELEASE(3),
         /// Like [#REQUEUE], for a delivery that has not failed. Only a quorum queue counts it, for its delivery limit. Needs a finalized cluster.
         RETURN(4),
-        /// Like [#REJECT], but a queue without a dead letter exchange uses
-        /// [QueueView#JMS_DEAD_LETTER_EXCHANGE]. Needs format level 6.
+        /// Like [#REJECT], but a message without a dead letter route uses
+        /// [QueueView#JMS_DEAD_LETTER_EXCHANGE]. A persistent one is requeued if that has no binding.
+        /// Needs format level 6.
         REJECT_JMS(5);
 
         private final int number;

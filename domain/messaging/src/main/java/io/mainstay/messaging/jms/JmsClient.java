@@ -264,12 +264,25 @@ public final class JmsClient {
     public CompletableFuture<Settlement> prepareReject(QueueView subscribed) {
         // Policies may have changed since the subscription.
         QueueView queue = Objects.requireNonNullElse(queues.lookUp(subscribed.name()), subscribed);
-        if (queues.mayUseDeadLetterQueue(queue)) {
-            return queues.ensureDeadLetterQueue().thenApply(_ -> Settlement.REJECT_JMS);
+        boolean hasDefaultRoute =
+                queue.settings().deadLetterExchange() == null
+                        ? !queue.isExclusive()
+                        : JmsQueueProvisioner.usesDeadLetterQueue(queue);
+        if (hasDefaultRoute && mayUseDeadLetterQueue(queue)) {
+            return ensureDeadLetterQueue().thenApply(_ -> Settlement.REJECT_JMS);
         }
         return JmsQueueProvisioner.usesDeadLetterQueue(queue)
                 ? queues.ensureDeadLetterQueue().thenApply(_ -> Settlement.REJECT)
                 : CompletableFuture.completedFuture(Settlement.REJECT);
+    }
+
+    /// Whether a queue's messages may be settled with [Settlement#REJECT_JMS].
+    public boolean mayUseDeadLetterQueue(QueueView queue) {
+        return queues.mayUseDeadLetterQueue(queue);
+    }
+
+    public CompletableFuture<?> ensureDeadLetterQueue() {
+        return queues.ensureDeadLetterQueue();
     }
 
     /// Deletes the queue of a subscription that ends with its consumer.

@@ -77,13 +77,12 @@ final class JmsQueueProvisioner {
         return DEAD_LETTER_EXCHANGE.equals(queue.settings().deadLetterExchange());
     }
 
-    /// Whether a queue has no dead letter settings and may use those of JMS. A dead letter queue
+    /// Whether the rejected messages of a queue may move to `ActiveMQ.DLQ`.
+    /// A dead letter queue
     /// itself may not, because its messages would return to it.
     boolean mayUseDeadLetterQueue(QueueView queue) {
         VhostView vhost = client.messaging().topology().view().vhost(queue.vhost());
-        return queue.settings().deadLetterExchange() == null
-                && client.messaging().formatLevel() >= FormatLevel.V0_4
-                && !queue.isExclusive()
+        return client.messaging().formatLevel() >= FormatLevel.V0_4
                 && queue.type() != QueueView.Type.STREAM
                 && !queue.name().equals(DEAD_LETTER_QUEUE)
                 && vhost != null

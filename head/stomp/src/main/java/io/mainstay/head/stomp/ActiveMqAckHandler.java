@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientTransaction;
+import io.mainstay.messaging.jms.JmsClient;
 import io.mainstay.messaging.message.MessagePropertiesBuilder;
 
 import org.jspecify.annotations.Nullable;
@@ -93,38 +94,47 @@ final class ActiveMqAckHandler {
             settle(delivery, false, Settlement.REQUEUE, transaction);
             return StompConnection.DONE;
         }
-        return connection
-                .subscriptions()
-                .jms()
-                .prepareReject(delivery.consumer.queue())
-                .thenAccept(
-                        reject -> {
-                            try {
-                                // RELEASE is not counted, so a delivery limit cannot drop the
-                                // message.
-                                settle(
-                                        delivery,
-                                        false,
-                                        wouldLose(delivery, reject) ? Settlement.RELEASE : reject,
-                                        transaction);
-                            } catch (ClientException refused) {
-                                throw new CompletionException(refused);
-                            }
-                        });
+        JmsClient jms = connection.subscriptions().jms();
+        QueueView queue = connection.client().vhost().queue(delivery.consumer.queue().name());
+        if (!delivery.persistent || queue == null || queue.type() == QueueView.Type.STREAM) {
+            settle(delivery, false, Settlement.REJECT, transaction);
+            return StompConnection.DONE;
+        }
+        boolean hasFallback = jms.mayUseDeadLetterQueue(queue);
+        String own = queue.settings().deadLetterExchange();
+        CompletableFuture<?> prepared =
+                hasFallback && !hasRoute(own, queue, delivery)
+                        ? jms.ensureDeadLetterQueue()
+                        : jms.prepareReject(queue);
+        return prepared.thenRun(
+                () -> {
+                    try {
+                        if (!hasRoute(own, queue, delivery)
+                                && !(hasFallback
+                                        && hasRoute(
+                                                QueueView.JMS_DEAD_LETTER_EXCHANGE,
+                                                queue,
+                                                delivery))) {
+                            throw StompErrors.invalid(
+                                    "queue '%s' has no dead letter queue for this message: send ACK to drop it, or NACK with requeue:true"
+                                            .formatted(queue.name()));
+                        }
+                        settle(
+                                delivery,
+                                false,
+                                hasFallback ? Settlement.REJECT_JMS : Settlement.REJECT,
+                                transaction);
+                    } catch (ClientException refused) {
+                        throw new CompletionException(refused);
+                    }
+                });
     }
 
-    /// Whether a persistent message would reach no dead letter queue. Its headers are not retained,
-    /// so a route that depends on them counts as none.
-    private boolean wouldLose(Unacked delivery, Settlement reject) throws ClientException {
+    /// Whether an exchange routes a persistent dead letter. Its headers are not retained, so a route
+    /// that depends on them counts as none.
+    private boolean hasRoute(@Nullable String name, QueueView queue, Unacked delivery)
+            throws ClientException {
         VhostView vhost = connection.client().vhost();
-        QueueView queue = vhost.queue(delivery.consumer.queue().name());
-        if (!delivery.persistent || queue == null || queue.type() == QueueView.Type.STREAM) {
-            return false;
-        }
-        String name =
-                reject == Settlement.REJECT_JMS
-                        ? QueueView.JMS_DEAD_LETTER_EXCHANGE
-                        : queue.settings().deadLetterExchange();
         List<QueueView> targets = new ArrayList<>();
         if (name != null && vhost.exchange(name) instanceof ExchangeView exchange) {
             String key =
@@ -137,7 +147,7 @@ final class ActiveMqAckHandler {
                             new MessagePropertiesBuilder().persistent(true).build()),
                     targets);
         }
-        return targets.isEmpty();
+        return !targets.isEmpty();
     }
 
     private void settle(

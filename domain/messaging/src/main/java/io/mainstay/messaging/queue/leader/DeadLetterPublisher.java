@@ -77,8 +77,18 @@ final class DeadLetterPublisher {
     private record Deletion(QueueState state, int leadershipEpoch, Runnable done) {}
 
     /// @param rejected the message, if the queue rejected the publish without keeping it
+    /// @param hasJmsFallback see [io.mainstay.messaging.api.QueueSession.Settlement#REJECT_JMS]
     private record PendingDeadLetter(
-            long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
+            long sequence,
+            DeadLetterReason reason,
+            @Nullable RejectedMessage rejected,
+            boolean hasJmsFallback) {
+
+        PendingDeadLetter(
+                long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {
+            this(sequence, reason, rejected, false);
+        }
+    }
 
     DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {
         this.dispatcher = dispatcher;
@@ -114,8 +124,8 @@ final class DeadLetterPublisher {
         originalsInFlight += item.rejected == null ? change : 0;
     }
 
-    void add(long sequence, DeadLetterReason reason) {
-        waiting.add(new PendingDeadLetter(sequence, reason, null));
+    void add(long sequence, DeadLetterReason reason, boolean hasJmsFallback) {
+        waiting.add(new PendingDeadLetter(sequence, reason, null, hasJmsFallback));
         if (!dispatcher.isRepublishPaused()) {
             drain();
         }
@@ -284,7 +294,19 @@ final class DeadLetterPublisher {
     private void publish(PendingDeadLetter item, StoredMessage message) {
         countInFlight(item, 1);
         Set<QueueView> targets = new LinkedHashSet<>();
-        RepublishedMessage deadLetter = buildDeadLetter(item, message, targets);
+        RepublishedMessage deadLetter =
+                buildDeadLetter(item, queue.annotations.applyTo(item.sequence, message), targets);
+        if (targets.isEmpty()
+                && item.hasJmsFallback
+                && deadLetter.persistent()
+                && deletion == null
+                && lacksJmsDeadLetterQueue()) {
+            // The next reject creates the queue again.
+            countInFlight(item, -1);
+            queue.release(item.sequence, false);
+            dispatcher.markDirty(queue);
+            return;
+        }
         MessageSpanFactory traces = dispatcher.context().tracer();
         MessageSpan span =
                 traces == null
@@ -371,7 +393,7 @@ final class DeadLetterPublisher {
         String overrideKey = queue.view.settings().deadLetterRoutingKey();
         if (overrideKey != null) {
             keys = List.of(overrideKey);
-            deathHeaders = deathHeaders.without("CC").without("BCC");
+            deathHeaders = DeathHeaders.withoutExtraRoutingKeys(deathHeaders);
         } else {
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
         }
@@ -385,6 +407,10 @@ final class DeadLetterPublisher {
                 && (item.reason != DeadLetterReason.EXPIRED
                         || after.persistent()
                         || !queue.view.isJms())) {
+            route(exchange, keys, after, targets);
+        }
+        if (targets.isEmpty() && item.hasJmsFallback) {
+            exchange = QueueView.JMS_DEAD_LETTER_EXCHANGE;
             route(exchange, keys, after, targets);
         }
         if (item.reason != DeadLetterReason.REJECTED) {
@@ -402,6 +428,11 @@ final class DeadLetterPublisher {
                 after.persistent(),
                 DelayHeader.delayMs(deathHeaders),
                 null);
+    }
+
+    boolean lacksJmsDeadLetterQueue() {
+        VhostView vhost = dispatcher.context().topologyView().vhost(queue.view.vhost());
+        return vhost != null && vhost.bindingsFrom(QueueView.JMS_DEAD_LETTER_EXCHANGE).isEmpty();
     }
 
     private void route(

@@ -117,12 +117,17 @@ final class LeaderQueue extends AbstractLeaderQueue {
         pending.forEach(handoff -> messages.take(handoff.key()));
         pending.stream()
                 .sorted(Comparator.comparingLong(handoff -> handoff.id().sequence()))
-                .forEach(
-                        handoff ->
-                                discard(
-                                        handoff.key(),
-                                        NumberedEnum.of(DeadLetterReason.class, handoff.detail()),
-                                        true));
+                .forEach(this::resumeDeadLetter);
+    }
+
+    /// A handoff begins only if it has a target, which for a reject may have been the JMS fallback.
+    private void resumeDeadLetter(BeginHandoff handoff) {
+        DeadLetterReason reason = NumberedEnum.of(DeadLetterReason.class, handoff.detail());
+        discard(
+                handoff.key(),
+                reason,
+                true,
+                reason == DeadLetterReason.REJECTED && !deadLetters.lacksJmsDeadLetterQueue());
     }
 
     @Override
@@ -171,10 +176,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     /// Dead-letters or drops a message that is neither ready nor unacked any more.
     void discard(long sequence, DeadLetterReason reason) {
-        discard(sequence, reason, view.settings().deadLetterExchange() != null);
+        discard(sequence, reason, view.settings().deadLetterExchange() != null, false);
     }
 
-    private void discard(long sequence, DeadLetterReason reason, boolean isDeadLettered) {
+    private void discard(
+            long sequence,
+            DeadLetterReason reason,
+            boolean isDeadLettered,
+            boolean hasJmsFallback) {
         if (isClosed()) {
             return;
         }
@@ -184,7 +193,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             remove(sequence);
             dispatcher.flushSettlements();
         } else {
-            deadLetters.add(sequence, reason);
+            deadLetters.add(sequence, reason, hasJmsFallback);
         }
     }
 
@@ -417,7 +426,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             case RETURN -> requeue(sequence, false);
             case RELEASE -> release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
-            case REJECT_JMS -> discard(sequence, DeadLetterReason.REJECTED, true);
+            case REJECT_JMS -> discard(sequence, DeadLetterReason.REJECTED, true, true);
         }
     }
 
@@ -430,7 +439,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return messages;
     }
 
-    private void release(long sequence, boolean isUnseen) {
+    void release(long sequence, boolean isUnseen) {
         ReadyMessages messages = makeReady(sequence);
         if (isUnseen) {
             messages.markUnseen(sequence);
