@@ -67,7 +67,7 @@ final class JmsOperators {
                 : Double.compare(a.doubleValue(), b.doubleValue());
     }
 
-    private static boolean isInteger(Number number) {
+    static boolean isInteger(Number number) {
         return number instanceof Long
                 || number instanceof Integer
                 || number instanceof Short

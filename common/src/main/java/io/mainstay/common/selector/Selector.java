@@ -2,6 +2,7 @@ package io.mainstay.common.selector;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
 import java.util.function.Function;
 
 /// A parsed SQL-92 condition over named values. Immutable.
@@ -15,10 +16,18 @@ public final class Selector {
     /// ActiveMQ's prefix for a JMS selector that converts a string when it meets a number or a boolean.
     public static final String CONVERT_STRINGS = "convert_string_expressions:";
 
+    enum Dialect {
+        ROCKETMQ,
+        JMS,
+        AMQP
+    }
+
     private final SelectorExpression condition;
+    private final Set<String> names;
     private final int predicates;
 
-    Selector(SelectorExpression condition, int predicates) {
+    Selector(SelectorExpression condition, int predicates, Set<String> names) {
+        this.names = Set.copyOf(names);
         this.condition = condition;
         this.predicates = predicates;
     }
@@ -27,23 +36,31 @@ public final class Selector {
     ///
     /// @throws IllegalArgumentException if the text is invalid or exceeds a limit
     public static Selector parse(String text) {
-        return parse(text, false);
+        return parse(text, Dialect.ROCKETMQ);
     }
 
     /// Parses the JMS dialect, which has typed values, arithmetic and LIKE.
     ///
     /// @throws IllegalArgumentException if the text is invalid or exceeds a limit
     public static Selector parseJms(String text) {
-        return parse(text, true);
+        return parse(text, Dialect.JMS);
     }
 
-    private static Selector parse(String text, boolean isJms) {
+    /// Parses an AMQP SQL filter. Names keep their section and brackets, as in `p.subject` and `[a b]`.
+    /// The current time is the value of the name `UTC()`. Binary values are `ByteBuffer`s.
+    ///
+    /// @throws IllegalArgumentException if the text is invalid or exceeds a limit
+    public static Selector parseAmqp(String text) {
+        return parse(text, Dialect.AMQP);
+    }
+
+    private static Selector parse(String text, Dialect dialect) {
         if (text.length() > MAX_CHARS) {
             throw new IllegalArgumentException(
                     "The expression has %d characters (max: %d)"
                             .formatted(text.length(), MAX_CHARS));
         }
-        return new SelectorParser(text, isJms).parse();
+        return new SelectorParser(text, dialect).parse();
     }
 
     /// Whether the condition is true, as opposed to false or unknown.
@@ -53,5 +70,10 @@ public final class Selector {
 
     public int predicates() {
         return predicates;
+    }
+
+    /// Returns the names that the condition reads.
+    public Set<String> names() {
+        return names;
     }
 }

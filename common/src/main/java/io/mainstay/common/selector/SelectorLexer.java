@@ -1,5 +1,7 @@
 package io.mainstay.common.selector;
 
+import com.rabbitmq.client.AMQP;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;
@@ -28,6 +30,11 @@ final class SelectorLexer {
                     "(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+)|(0[xX]\\p{XDigit}++|"
                             + DECIMAL
                             + "[fFdD]?)[lL]?|<>|[<>]=?|[=(),+*/%-]");
+    private static final Pattern AMQP_TOKEN =
+            Pattern.compile(
+                    "(UTC\\(\\)|(?:[a-z_]++\\.)?(?:\\p{Alpha}\\w*+|(?:\\[[^\\]]*+(?:\\]\\][^\\]]*+)*+\\])))|(0x(?:\\p{XDigit}{2})++|"
+                            + DECIMAL
+                            + ")|<>|!=|[<>]=?|[=(),+*/%-]");
     private static final Pattern HEX_OR_OCTAL = Pattern.compile("-?0(?:[xX]\\p{XDigit}++|\\d++)");
     private static final Pattern IGNORED = Pattern.compile("\\s++|--[^\\r\\n]*+|(?s:/\\*.*?\\*/)");
     private static final Set<String> KEYWORDS =
@@ -37,6 +44,7 @@ final class SelectorLexer {
     private static final Set<String> JMS_KEYWORDS = Set.of("LIKE", "ESCAPE");
 
     private final String text;
+    private final boolean isAmqp;
     private final Set<String> dialectKeywords;
     private final Matcher tokens;
     private final Matcher ignored;
@@ -45,10 +53,18 @@ final class SelectorLexer {
     private Kind kind = Kind.END;
     private String token = "";
 
-    SelectorLexer(String text, boolean isJms) {
-        this.dialectKeywords = isJms ? JMS_KEYWORDS : ROCKETMQ_KEYWORDS;
+    SelectorLexer(String text, Selector.Dialect dialect) {
+        this.isAmqp = dialect == Selector.Dialect.AMQP;
+        this.dialectKeywords =
+                dialect == Selector.Dialect.ROCKETMQ ? ROCKETMQ_KEYWORDS : JMS_KEYWORDS;
         this.text = text;
-        this.tokens = (isJms ? JMS_TOKEN : TOKEN).matcher(text);
+        this.tokens =
+                (switch (dialect) {
+                            case ROCKETMQ -> TOKEN;
+                            case JMS -> JMS_TOKEN;
+                            case AMQP -> AMQP_TOKEN;
+                        })
+                        .matcher(text);
         this.ignored = IGNORED.matcher(text);
         advance();
     }
@@ -124,11 +140,11 @@ final class SelectorLexer {
         }
         if (start == text.length()) {
             kind = Kind.END;
-        } else if (text.charAt(start) == '\'') {
+        } else if (text.charAt(start) == '\'' || (isAmqp && text.charAt(start) == '"')) {
             readString();
         } else if (tokens.region(start, text.length()).lookingAt()) {
             end = tokens.end();
-            String symbol = tokens.group().toUpperCase(Locale.ROOT);
+            String symbol = isAmqp ? tokens.group() : tokens.group().toUpperCase(Locale.ROOT);
             if (tokens.group(1) != null
                     && !KEYWORDS.contains(symbol)
                     && !dialectKeywords.contains(symbol)) {
@@ -147,14 +163,15 @@ final class SelectorLexer {
     }
 
     private void readString() {
+        String quote = text.substring(start, start + 1);
         end = start;
         do {
-            end = text.indexOf('\'', end + 1) + 1;
+            end = text.indexOf(quote, end + 1) + 1;
             if (end == 0) {
                 throw error("the string has no closing quote");
             }
-        } while (text.startsWith("'", end));
+        } while (text.startsWith(quote, end));
         kind = Kind.STRING;
-        token = text.substring(start + 1, end - 1).replace("''", "'");
+        token = text.substring(start + 1, end - 1).replace(quote + quote, quote);
     }
 }

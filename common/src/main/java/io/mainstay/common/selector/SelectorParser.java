@@ -11,8 +11,10 @@ import io.mainstay.common.selector.SelectorExpression.Property;
 import io.mainstay.common.selector.SelectorExpression.StringTest;
 import io.mainstay.common.selector.SelectorLexer.Kind;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -32,27 +34,32 @@ import java.util.function.Supplier;
 /// value     = name | string | [+ | -] number | TRUE | FALSE | "(" or ")"
 /// ```
 /// The JMS dialect has `LIKE string [ESCAPE string]` instead of the substring tests, and
-/// arithmetic (`+ - * / %`) wherever a predicate has a value.
+/// arithmetic (`+ - * / %`) wherever a predicate has a value. The AMQP dialect extends it with
+/// `!=`, binary literals and any values after IN, and uses the [AmqpOperators].
 final class SelectorParser {
     private final boolean isJms;
+    private final boolean isAmqp;
+    private final Set<String> names = new HashSet<>();
     private final boolean convertsStrings;
     private final SelectorLexer lexer;
     private int depth;
     private int predicates;
 
-    SelectorParser(String text, boolean isJms) {
-        this.isJms = isJms;
-        this.convertsStrings = isJms && text.startsWith(Selector.CONVERT_STRINGS);
+    SelectorParser(String text, Selector.Dialect dialect) {
+        this.isJms = dialect != Selector.Dialect.ROCKETMQ;
+        this.isAmqp = dialect == Selector.Dialect.AMQP;
+        this.convertsStrings =
+                dialect == Selector.Dialect.JMS && text.startsWith(Selector.CONVERT_STRINGS);
         this.lexer =
                 new SelectorLexer(
                         convertsStrings ? text.substring(Selector.CONVERT_STRINGS.length()) : text,
-                        isJms);
+                        dialect);
     }
 
     Selector parse() {
         SelectorExpression condition = condition(or());
         lexer.take(Kind.END, "AND, OR or the end of the expression");
-        return new Selector(condition, predicates);
+        return new Selector(condition, predicates, names);
     }
 
     private SelectorExpression or() {
@@ -95,7 +102,7 @@ final class SelectorParser {
         SelectorExpression left = operand();
         if (lexer.accept("=")) {
             return equal(left);
-        } else if (lexer.accept("<>")) {
+        } else if (lexer.accept("<>") || lexer.accept("!=")) {
             return new Not(equal(left));
         } else if (lexer.accept("<")) {
             return ordering(left, sign -> sign < 0);
@@ -114,14 +121,16 @@ final class SelectorParser {
     }
 
     private SelectorExpression test(SelectorExpression left, boolean isNegated) {
-        if (lexer.accept("BETWEEN")) {
+        if (!isAmqp && lexer.accept("BETWEEN")) {
             return isJms
                     ? typedBetween(left, isNegated)
                     : negateIf(isNegated, between(left, isNegated));
         } else if (lexer.accept("LIKE")) {
             return negateIf(isNegated, like(left));
         } else if (lexer.accept("IN")) {
-            return negateIf(isNegated, new StringTest(left, strings()::contains, null));
+            return negateIf(
+                    isNegated,
+                    isAmqp ? equalToAny(left) : new StringTest(left, strings()::contains, null));
         } else if (lexer.accept("CONTAINS")) {
             return substring(left, isNegated, SubstringSearch::new);
         } else if (lexer.accept("STARTSWITH")) {
@@ -163,6 +172,21 @@ final class SelectorParser {
         return new StringTest(left, isNegated ? test.negate() : test, false);
     }
 
+    private SelectorExpression equalToAny(SelectorExpression left) {
+        List<SelectorExpression> tests = new ArrayList<>();
+        lexer.expect("(");
+        // Each test evaluates the left operand, so nesting would multiply the cost.
+        if (!(left instanceof Property || left instanceof Literal || isArithmetic(left))) {
+            throw lexer.error("expected a value before IN");
+        }
+        do {
+            addPredicates(1);
+            tests.add(equal(left));
+        } while (lexer.accept(","));
+        lexer.expect(")");
+        return new Junction(true, tests);
+    }
+
     private Set<String> strings() {
         Set<String> strings = new HashSet<>();
         lexer.expect("(");
@@ -200,11 +224,18 @@ final class SelectorParser {
 
     private SelectorExpression equal(SelectorExpression left) {
         return isJms
-                ? new Binary(left, converting(JmsOperators::equal, false), operand(), true)
+                ? new Binary(
+                        left,
+                        converting(isAmqp ? AmqpOperators::equal : JmsOperators::equal, false),
+                        operand(),
+                        true)
                 : new Equal(left, operand());
     }
 
     private SelectorExpression ordering(SelectorExpression left, IntPredicate sign) {
+        if (isAmqp) {
+            return new Binary(left, JmsOperators.ordering(sign), operand(), true);
+        }
         return isJms
                 ? new Binary(
                         numeric(left),
@@ -240,7 +271,9 @@ final class SelectorParser {
         addPredicates(1);
         return new Binary(
                 numeric(left),
-                converting(JmsOperators.arithmetic(symbol), true),
+                converting(
+                        isAmqp ? AmqpOperators.arithmetic(symbol) : JmsOperators.arithmetic(symbol),
+                        true),
                 numeric(right),
                 false);
     }
@@ -259,9 +292,12 @@ final class SelectorParser {
         } else if (lexer.accept("+") || lexer.kind() == Kind.NUMBER) {
             return number("");
         }
-        return lexer.kind() == Kind.STRING
-                ? new Literal(lexer.take(Kind.STRING, "a string"))
-                : new Property(lexer.take(Kind.NAME, "a property or a value"));
+        if (lexer.kind() == Kind.STRING) {
+            return new Literal(lexer.take(Kind.STRING, "a string"));
+        }
+        String name = lexer.take(Kind.NAME, "a property or a value");
+        names.add(name);
+        return new Property(name);
     }
 
     private SelectorExpression number(String sign) {
@@ -269,8 +305,13 @@ final class SelectorParser {
             return calculation(new Literal(sign.isEmpty() ? 1L : -1L), '*', nested(this::value));
         }
         String token = sign + lexer.take(Kind.NUMBER, "a number");
+        if (isAmqp && token.startsWith("0x")) {
+            return new Literal(ByteBuffer.wrap(HexFormat.of().parseHex(token.substring(2))));
+        }
         Number number =
-                isJms ? SelectorLexer.parseJavaLiteral(token) : SelectorLexer.parseNumber(token);
+                isJms && !isAmqp
+                        ? SelectorLexer.parseJavaLiteral(token)
+                        : SelectorLexer.parseNumber(token);
         if (number == null || Double.isInfinite(number.doubleValue())) {
             throw lexer.error("the number is out of range");
         }

@@ -11,8 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnknownDescribedType;
+import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Modified;
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -197,16 +200,13 @@ abstract class Amqp10FrameCases {
     }
 
     @Test
-    void modifiedOutcomeWithAnnotationsEndsTheLinkAndKeepsTheMessage() throws Exception {
+    void reservedAnnotationInAnOutcomeEndsTheLinkAndKeepsTheMessage() throws Exception {
         send(PUBLISHER, "m");
         assertDrains("m");
         client.send(
-                disposition(
-                        0,
-                        0,
-                        new Modified(true, true, Map.of(Symbol.valueOf("x-opt-reason"), "r"))));
+                disposition(0, 0, new Modified(true, true, Map.of(Symbol.valueOf("reason"), "r"))));
         assertThat(client.expect(Detach.class).getError().getCondition())
-                .isEqualTo(AmqpError.NOT_IMPLEMENTED);
+                .isEqualTo(AmqpError.INVALID_FIELD);
         client.send(new Detach().setHandle(CONSUMER).setClosed(true));
         attachConsumer();
         assertDrains("m");
@@ -273,12 +273,12 @@ abstract class Amqp10FrameCases {
         client.send(new Detach().setHandle(3).setClosed(true)).expect(Detach.class);
         assertThat(send(4, "m")).isInstanceOf(Released.class);
         assertThat(client.expect(Detach.class).getError().getCondition())
-                .isEqualTo(AmqpError.NOT_FOUND);
+                .isEqualTo(AmqpError.RESOURCE_DELETED);
     }
 
     @Test
     void unknownFilterRefusesTheLink() throws Exception {
-        Symbol filter = Symbol.valueOf("amqp:sql-filter");
+        Symbol filter = Symbol.valueOf("example:unknown-filter");
         assertThat(
                         client.send(
                                         receiver(
@@ -346,5 +346,57 @@ abstract class Amqp10FrameCases {
             assertThat(plain.readHeader()).isEqualTo(0x414d5150_03010000L);
             assertThatThrownBy(plain::readHeader).isInstanceOf(EOFException.class);
         }
+    }
+
+    @Test
+    void drainOfAFilteredStreamSkipsMoreMessagesThanItsCredit() throws Exception {
+        attachManagement();
+        manage("/queues/" + queue + "-s", Map.of("arguments", Map.of("x-queue-type", "stream")))
+                .expect(Transfer.class);
+        attachSender(5, new Target().setAddress(queue + "-s"));
+        Map<Symbol, Object> filter =
+                Map.of(
+                        Symbol.valueOf("f"),
+                        new UnknownDescribedType(UnsignedLong.valueOf(0x120), "p.subject = '24'"));
+        client.send(new Detach().setHandle(CONSUMER).setClosed(true)).expect(Detach.class);
+        client.send(receiver(CONSUMER, new Source().setAddress(queue + "-s").setFilter(filter)))
+                .expect(Attach.class);
+        for (int n = 0; n < 30; n++) {
+            client.send(
+                            transfer(5, nextId++),
+                            new Properties().setSubject("" + n),
+                            new AmqpValue<>(n))
+                    .expect(Disposition.class);
+        }
+        assertDrains(24);
+    }
+
+    private void attachManagement() throws Exception {
+        client.send(sender(3, new Target().setAddress("/management")).setName("pair"))
+                .expect(Attach.class);
+        client.expect(Flow.class);
+        client.send(receiver(4, new Source().setAddress("/management")).setName("pair"))
+                .expect(Attach.class);
+        client.send(flow(0, WINDOW).setHandle(4).setLinkCredit(5));
+    }
+
+    private RawAmqp10Client manage(String path, Object body) throws Exception {
+        return client.send(
+                transfer(3, nextId++).setSettled(true),
+                new Properties().setMessageId("1").setSubject("PUT").setTo(path),
+                new AmqpValue<>(body));
+    }
+
+    @Test
+    void tokenRefreshChecksThePassword() throws Exception {
+        attachManagement();
+        manage("/auth/tokens", new Binary("guest".getBytes(StandardCharsets.UTF_8)))
+                .expect(Transfer.class);
+        assertThat(
+                        manage("/auth/tokens", new Binary(new byte[] {'x'}))
+                                .expect(Close.class)
+                                .getError()
+                                .getCondition())
+                .isEqualTo(AmqpError.UNAUTHORIZED_ACCESS);
     }
 }

@@ -165,4 +165,54 @@ abstract class QpidJmsCases extends JmsCases {
                                 session.createQueue("ActiveMQ.DLQ"), "text = '" + name + "'"),
                 name);
     }
+
+    @Test
+    void listsAndWildcardsNameSeveralDestinations() throws Exception {
+        Session session = pullingSession();
+        MessageConsumer topics = session.createConsumer(session.createTopic("other," + name));
+        send(session, session.createQueue("%s.a,%s.b,topic://%s".formatted(name, name, name)), "x");
+        expect(topics, "x");
+        Queue wildcard = session.createQueue(name + ".>");
+        assertThat(browse(session.createBrowser(wildcard))).containsExactly("x", "x");
+        try (MessageConsumer consumer = session.createConsumer(wildcard)) {
+            expect(consumer, "x", "x");
+            assertThat(consumer.receiveNoWait()).isNull();
+        }
+        assertThat(browse(session.createBrowser(wildcard))).isEmpty();
+        assertThatThrownBy(() -> send(session, wildcard, "x")).hasMessageContaining("wildcard");
+    }
+
+    @Test
+    void existingQueueWinsOverAListOrAWildcard() throws Exception {
+        var amqp = new com.rabbitmq.client.ConnectionFactory();
+        amqp.setHost("127.0.0.1");
+        amqp.setPort(port());
+        try (var connection = amqp.newConnection()) {
+            var channel = connection.createChannel();
+            for (String literal : List.of(name + ",b", name + ".>")) {
+                channel.queueDeclare(literal, true, false, false, null);
+                Session session = session();
+                // This address waits until the session's node knows the queue.
+                send(session, session.createQueue("/queues/" + literal), "old");
+                send(session, session.createQueue(literal), "new");
+                expect(session.createConsumer(session.createQueue(literal)), "old", "new");
+            }
+        }
+    }
+
+    @Test
+    void temporaryPrefixesCreateNoQueue() throws Exception {
+        Session session = session();
+        Queue temporary = session.createTemporaryQueue();
+        send(
+                session,
+                session.createQueue(
+                        temporary.getQueueName().replace("jms.temp-queue.", "temp-queue://")),
+                "x");
+        expect(session.createConsumer(temporary), "x");
+        for (String prefix : List.of("temp-queue://", "temp-topic://")) {
+            assertThatThrownBy(() -> send(session, session.createQueue(prefix + name), "x"))
+                    .isInstanceOf(InvalidDestinationException.class);
+        }
+    }
 }

@@ -13,35 +13,24 @@ import com.rabbitmq.client.amqp.AmqpException;
 import com.rabbitmq.client.amqp.Connection;
 import com.rabbitmq.client.amqp.Consumer;
 import com.rabbitmq.client.amqp.ConsumerBuilder;
-import com.rabbitmq.client.amqp.Environment;
 import com.rabbitmq.client.amqp.Management;
 import com.rabbitmq.client.amqp.Message;
 import com.rabbitmq.client.amqp.Publisher;
 import com.rabbitmq.client.amqp.Publisher.Status;
 import com.rabbitmq.client.amqp.Resource;
-import com.rabbitmq.client.amqp.impl.AmqpEnvironmentBuilder;
-
-import io.mainstay.testkit.Conditions;
 
 import jakarta.jms.JMSContext;
 
 import org.apache.qpid.jms.JmsConnectionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.springframework.amqp.client.AmqpClient;
 import org.springframework.amqp.client.SingleAmqpConnectionFactory;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -49,94 +38,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// What stock AMQP 1.0 clients observe at both RabbitMQ 4 and a node.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class RabbitMqClientCases {
-
-    private static final Duration DEADLINE = Duration.ofMillis(RawAmqp10Client.TIMEOUT_MS);
-
-    private record Arrival(Consumer.Context context, Message message) {
-        String text() {
-            return new String(message.body(), UTF_8);
-        }
-    }
-
-    private final Environment environment = new AmqpEnvironmentBuilder().build();
-    private BlockingQueue<Arrival> arrivals;
-    private Connection connection;
-    private Management management;
-    private String name;
-
-    abstract int port();
-
-    private Connection connect(String password, String vhost) {
-        return environment
-                .connectionBuilder()
-                .host("127.0.0.1")
-                .port(port())
-                .username("guest")
-                .password(password)
-                .virtualHost(vhost)
-                .recovery()
-                .activated(false)
-                .connectionBuilder()
-                .build();
-    }
-
-    @BeforeEach
-    void open() {
-        arrivals = new LinkedBlockingQueue<>();
-        connection = connect("guest", "/");
-        management = connection.management();
-        name = UUID.randomUUID().toString();
-    }
-
-    @AfterEach
-    void closeConnection() {
-        connection.close();
-    }
-
-    @AfterAll
-    void closeEnvironment() {
-        environment.close();
-    }
-
-    private Publisher publisher(String queue) {
-        return connection.publisherBuilder().queue(queue).build();
-    }
-
-    private Publisher declare() {
-        return publisher(management.queue(name).declare().name());
-    }
-
-    private static Status send(Publisher publisher, Message message) throws Exception {
-        CompletableFuture<Status> status = new CompletableFuture<>();
-        publisher.publish(message, context -> status.complete(context.status()));
-        return status.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private static Status send(Publisher publisher, String text) throws Exception {
-        return send(publisher, publisher.message(text.getBytes(UTF_8)));
-    }
-
-    private ConsumerBuilder consumer(String queue) {
-        BlockingQueue<Arrival> into = arrivals;
-        return connection
-                .consumerBuilder()
-                .queue(queue)
-                .messageHandler((context, message) -> into.add(new Arrival(context, message)));
-    }
-
-    private Arrival next() throws InterruptedException {
-        return Objects.requireNonNull(
-                arrivals.poll(DEADLINE.toSeconds(), TimeUnit.SECONDS), "no delivery");
-    }
-
-    private void awaitReady(long count) {
-        Conditions.await(
-                count + " ready messages",
-                DEADLINE,
-                () -> management.queueInfo(name).messageCount() == count);
-    }
+abstract class RabbitMqClientCases extends RabbitMqConsumerCases {
 
     @Test
     void wrongPasswordAndUnknownVhostAreRefused() {

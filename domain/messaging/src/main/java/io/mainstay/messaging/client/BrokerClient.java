@@ -50,6 +50,7 @@ public final class BrokerClient {
     private volatile boolean sendsOneLarge;
     private volatile boolean isSendBlocked;
     private final AtomicBoolean awaitsLargeSend = new AtomicBoolean();
+    private List<String> replyKeys = List.of();
     private int channels;
     private int wakeups;
     private boolean consumersStopped;
@@ -227,6 +228,36 @@ public final class BrokerClient {
                         });
     }
 
+    public DirectReplyRouter replies() {
+        return core.services().replies();
+    }
+
+    /// Registers a receiver of direct replies, and returns its key in [#replies]. It runs on the event
+    /// loop. Replies are dropped while the client does not read from its socket.
+    public String receiveReplies(DirectReplyRouter.Receiver receiver) {
+        ConnectionWindow output = core.window();
+        String key =
+                replies()
+                        .register(
+                                message -> {
+                                    if (output.tryAcquire(message.bodyBytes())) {
+                                        core.runOnEventLoop(
+                                                () -> {
+                                                    countInWindow(message);
+                                                    receiver.onReply(message);
+                                                    transport.scheduleFlush();
+                                                });
+                                    }
+                                });
+        replyKeys = Stream.concat(replyKeys.stream(), Stream.of(key)).toList();
+        return key;
+    }
+
+    public void stopReplies(String key) {
+        replies().remove(key);
+        replyKeys = replyKeys.stream().filter(other -> !other.equals(key)).toList();
+    }
+
     void remove(ClientConsumer consumer) {
         List<ClientConsumer> remaining =
                 consumers.stream().filter(other -> other != consumer).toList();
@@ -283,10 +314,14 @@ public final class BrokerClient {
         }
     }
 
-    void countUnwritten(StoredMessage message) {
+    private void countInWindow(StoredMessage message) {
         int properties = message.storedProperties().remaining();
         core.window().add(properties);
         unwrittenBytes += ConnectionWindow.cost(message.bodyBytes()) + properties;
+    }
+
+    void countUnwritten(StoredMessage message) {
+        countInWindow(message);
         if (LargeDeliveryWindow.isLarge(message.bodyBytes())) {
             largeOutputBytes += message.bodyBytes();
         }
@@ -407,6 +442,7 @@ public final class BrokerClient {
 
     /// Drops open transactions, requeues unacked messages and deletes exclusive queues. Call it once.
     public void close(Runnable done) {
+        replyKeys.forEach(replies()::remove);
         if (transactions != null) {
             List.copyOf(transactions.open).forEach(ClientTransaction::abandon);
         }

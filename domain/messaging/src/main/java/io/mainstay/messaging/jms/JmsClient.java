@@ -91,6 +91,11 @@ public final class JmsClient {
                 || DirectReplyRouter.isReplyKey(destination.routingKey());
     }
 
+    /// Whether a queue has exactly this name, even if it looks like a list or a wildcard.
+    public boolean isExistingQueue(JmsDestination destination) {
+        return !destination.isTopic() && queues.lookUp(destination.routingKey()) != null;
+    }
+
     /// Creates a queue on demand. Fails with `NOT_FOUND` for a deleted temporary destination.
     public CompletableFuture<Void> prepare(JmsDestination destination) {
         return isReady(destination)

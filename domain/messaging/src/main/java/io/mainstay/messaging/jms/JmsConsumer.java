@@ -79,14 +79,18 @@ public final class JmsConsumer {
                 || DestinationSyntax.isQueuePattern(destination);
     }
 
+    public static ClientException namedCompositeError(JmsSubscription subscription) {
+        return new ClientException(
+                ClientErrors.Kind.UNSUPPORTED,
+                "A durable or shared subscription to the composite destination '%s' is not supported"
+                        .formatted(subscription.destination().name()));
+    }
+
     /// Subscribes to all queues, or on a failure to none.
     public CompletableFuture<Void> start(ScheduledExecutorService eventLoop)
             throws ClientException {
         if (credit != null && subscription.name() != null) {
-            throw new ClientException(
-                    ClientErrors.Kind.UNSUPPORTED,
-                    "A durable or shared subscription to the composite destination '%s' is not supported"
-                            .formatted(subscription.destination().name()));
+            throw namedCompositeError(subscription);
         }
         List<String> patterns = new ArrayList<>();
         for (JmsDestination destination : DestinationSyntax.split(subscription.destination())) {

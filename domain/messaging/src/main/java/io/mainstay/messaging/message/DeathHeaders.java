@@ -75,6 +75,18 @@ public final class DeathHeaders {
         return false;
     }
 
+    /// Returns how often consumers have rejected a dead letter.
+    public static long rejectCount(FieldTable headers) {
+        long sum = 0;
+        for (FieldTable death : deaths(headers)) {
+            if (DeadLetterReason.REJECTED.headerValue().equals(death.get("reason"))
+                    && death.get("count") instanceof Number count) {
+                sum += count.longValue();
+            }
+        }
+        return sum;
+    }
+
     private static List<FieldTable> deaths(FieldTable headers) {
         List<FieldTable> found = new ArrayList<>();
         if (headers.get(X_DEATH) instanceof List<?> list) {

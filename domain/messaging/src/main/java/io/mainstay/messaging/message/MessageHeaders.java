@@ -35,6 +35,12 @@ public final class MessageHeaders {
     public static final String OPENWIRE = PROTOCOL_PREFIX + "openwire";
     public static final String MQTT = PROTOCOL_PREFIX + "mqtt";
 
+    /// Begins a header with the AMQP 1.0 encoding of the header that the rest of its name names.
+    public static final String AMQP10_VALUE_PREFIX = AMQP10 + ":";
+
+    /// How many of a message's returns to a quorum queue were no failures.
+    public static final String UNFAILED_RETURNS = PROTOCOL_PREFIX + "unfailed-returns";
+
     private static final Set<String> INTERNAL =
             Set.of(
                     MESSAGE_ID,
@@ -44,7 +50,8 @@ public final class MessageHeaders {
                     ORIGIN,
                     AMQP10,
                     OPENWIRE,
-                    MQTT);
+                    MQTT,
+                    UNFAILED_RETURNS);
     private static final int DEFAULT_JMS_PRIORITY = 4;
     private static final int MAX_JMS_PRIORITY = 9;
 
@@ -52,7 +59,7 @@ public final class MessageHeaders {
 
     /// Whether a header is part of the mapping, and no application property.
     public static boolean isInternal(String name) {
-        return INTERNAL.contains(name);
+        return INTERNAL.contains(name) || name.startsWith(AMQP10_VALUE_PREFIX);
     }
 
     public static @Nullable String messageId(MessageProperties properties) {

@@ -149,6 +149,10 @@ abstract class Amqp10Link {
                 });
     }
 
+    final void deleteWithLink(DynamicNode node) {
+        dynamicNode = node;
+    }
+
     final void fail(ClientException error) {
         if (!ended) {
             connection.traffic().onError();

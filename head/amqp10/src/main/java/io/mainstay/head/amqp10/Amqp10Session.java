@@ -1,6 +1,8 @@
 package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.head.amqp10.wire.Capabilities;
+import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientException;
 
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -16,6 +18,7 @@ import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Performative;
 import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.apache.qpid.protonj2.types.transport.SessionError;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.Nullable;
@@ -93,11 +96,25 @@ final class Amqp10Session {
         link.start(attach);
     }
 
+    private SendingLink createSendingLink(Attach attach, Source source) {
+        if (ManagementRequestLink.ADDRESS.equals(source.getAddress())) {
+            return new ManagementResponseLink(this, attach);
+        }
+        if (source.isDynamic()
+                && attach.getSenderSettleMode() == SenderSettleMode.SETTLED
+                && Capabilities.contains(source.getCapabilities(), DirectReplyLink.CAPABILITY)) {
+            return new DirectReplyLink(this, attach);
+        }
+        return CompositeConsumerLink.destinationOf(source, connection.jms())
+                        instanceof JmsDestination several
+                ? new CompositeConsumerLink(this, attach, several)
+                : new ConsumerLink(this, attach);
+    }
+
     private Amqp10Link createLink(Attach attach) {
         if (attach.getRole() == Role.RECEIVER) {
             return attach.getSource() instanceof Source source
-                            && ManagementRequestLink.ADDRESS.equals(source.getAddress())
-                    ? new ManagementResponseLink(this, attach)
+                    ? createSendingLink(attach, source)
                     : new ConsumerLink(this, attach);
         }
         return switch (attach.<Terminus>getTarget()) {

@@ -4,12 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mainstay.common.Check;
 import io.mainstay.head.amqp10.message.JmsNodeType;
-import io.mainstay.head.amqp10.message.MessageExporter;
 import io.mainstay.head.amqp10.message.NodeAddress;
+import io.mainstay.head.amqp10.message.StreamFilter;
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.Capabilities;
 import io.mainstay.head.amqp10.wire.StreamOffsetDecoder;
-import io.mainstay.head.amqp10.wire.TransferPayload;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ConsumerOptions;
 import io.mainstay.messaging.api.Delivery;
@@ -21,69 +20,41 @@ import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.client.ClientTopology;
 import io.mainstay.messaging.client.ConsumerArguments;
+import io.mainstay.messaging.jms.DestinationSyntax;
 import io.mainstay.messaging.jms.JmsClient;
+import io.mainstay.messaging.jms.JmsConsumer;
 import io.mainstay.messaging.jms.JmsSubscription;
 import io.mainstay.messaging.message.FieldTable;
 
-import org.apache.qpid.protonj2.types.Symbol;
-import org.apache.qpid.protonj2.types.UnsignedLong;
-import org.apache.qpid.protonj2.types.messaging.Accepted;
-import org.apache.qpid.protonj2.types.messaging.Modified;
-import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
 import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
-import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Flow;
-import org.apache.qpid.protonj2.types.transport.LinkError;
-import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Delivers the messages of a queue, a stream or a topic subscription. The link's credit is passed to the queue's leader, so no message waits for credit at this node.
-final class ConsumerLink extends SendingLink implements ClientConsumer.Listener {
+/// Delivers the messages of a queue, a stream or a topic subscription.
+final class ConsumerLink extends QueueSourceLink implements ClientConsumer.Listener {
 
-    private static final Symbol COPY = Symbol.valueOf("copy");
-    private static final Symbol PRIORITY = Symbol.valueOf("rabbitmq:priority");
-    private static final Symbol TRANSACTION_ID = Symbol.valueOf("txn-id");
     private static final ConsumerArguments<ClientException> ARGUMENTS =
             new ConsumerArguments<>(ClientException::new);
-
-    /// Keeps the consumer tag, which is the start of the link's name, within 255 bytes.
-    private static final int MAX_TAG_CHARS = 85;
-
-    private final String tag;
-    private final long maxMessageBytes;
-    private boolean presettled;
-    private boolean isJms;
-    private Settlement rejection = Settlement.REJECT;
 
     /// Set for a topic.
     private @Nullable JmsSubscription subscription;
 
     private @Nullable QueueView queue;
     private @Nullable ClientConsumer consumer;
-    private boolean hasSentUnsettled;
-    private boolean echoPending;
-
-    /// Identifies the latest flow, which supersedes the drain of an earlier one.
-    private long flowCount;
+    private @Nullable StreamFilter streamFilter;
 
     ConsumerLink(Amqp10Session session, Attach request) {
         super(session, request);
-        this.tag =
-                request.getName().substring(0, Math.min(request.getName().length(), MAX_TAG_CHARS));
-        UnsignedLong maxBytes = request.getMaxMessageSize();
-        this.maxMessageBytes =
-                maxBytes == null || maxBytes.longValue() <= 0
-                        ? Long.MAX_VALUE
-                        : maxBytes.longValue();
-        this.presettled = request.getSenderSettleMode() == SenderSettleMode.SETTLED;
     }
 
     @Override
@@ -140,13 +111,14 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
 
     private void resolve(Attach request, Source source, @Nullable JmsNodeType type)
             throws ClientException {
-        SourceFilters filters = SourceFilters.of(source);
+        SourceFilters filters = SourceFilters.of(source, connection.listener().clock()::wallMs);
         CompletableFuture<QueueView> found =
-                switch (NodeAddress.parse(
+                switch (NodeAddress.parseTerminus(
                         Objects.requireNonNullElse(source.getAddress(), ""), type)) {
                     case NodeAddress.Exchange _ ->
                             throw Amqp10Exception.invalidField(
                                     "A source cannot be an exchange: bind a queue, and use /queues/QUEUE");
+                    case NodeAddress.DeprecatedRoute route -> bindPrivateQueue(route);
                     case NodeAddress.Queue(String name) -> {
                         connection.client().permissions().checkQueue(Operation.READ, name);
                         yield connection.client().topology().queue(name);
@@ -154,6 +126,9 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                     case NodeAddress.Jms(JmsDestination destination) -> {
                         JmsSubscription wanted = toSubscription(request, destination, filters);
                         subscription = destination.isTopic() ? wanted : null;
+                        if (destination.isTopic() && DestinationSyntax.isComposite(destination)) {
+                            yield resumeComposite(request, wanted);
+                        }
                         yield destination.isTopic()
                                         && wanted.durable()
                                         && !destination.name().equals(source.getAddress())
@@ -165,6 +140,14 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                 found,
                 resolved -> {
                     queue = resolved;
+                    if (!filters.stream().isEmpty()) {
+                        if (!isStream()) {
+                            throw new ClientException(
+                                    Kind.UNSUPPORTED,
+                                    "Filter values and filter expressions need a stream");
+                        }
+                        streamFilter = filters.stream();
+                    }
                     boolean isQueue = subscription == null;
                     boolean browsing =
                             isQueue && !isStream() && COPY.equals(source.getDistributionMode());
@@ -176,6 +159,40 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                             toArguments(request, filters),
                             () -> acceptSource(source));
                 });
+    }
+
+    private CompletableFuture<QueueView> bindPrivateQueue(NodeAddress.DeprecatedRoute route)
+            throws ClientException {
+        if (route.key() == null) {
+            throw Amqp10Exception.invalidField(
+                    "A source at an exchange needs a binding key: use /exchange/EXCHANGE/KEY");
+        }
+        ClientTopology topology = connection.client().topology();
+        return DynamicNode.create(connection, null, null)
+                .thenCompose(
+                        node -> {
+                            deleteWithLink(node);
+                            return topology.bind(
+                                            node.queue(),
+                                            route.exchange(),
+                                            route.routingKey(),
+                                            FieldTable.EMPTY)
+                                    .thenCompose(_ -> topology.queue(node.queue()));
+                        });
+    }
+
+    /// Version 0.3 took a list of topics for one name. Its durable subscriptions can still be drained.
+    private CompletableFuture<QueueView> resumeComposite(Attach request, JmsSubscription wanted)
+            throws ClientException {
+        return connection
+                .jms()
+                .findDurable(subscriptionName(request), wanted.global())
+                .thenCompose(
+                        found ->
+                                found.equals(Optional.of(wanted))
+                                        ? connection.jms().subscribe(wanted)
+                                        : CompletableFuture.failedFuture(
+                                                JmsConsumer.namedCompositeError(wanted)));
     }
 
     /// Subscribes durably to `topic://NAME`. Version 0.3 took the prefix for a part of the name. Such
@@ -276,34 +293,14 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                 });
     }
 
-    private void acceptSource(Source source) {
-        source.setDynamicNodeProperties(null)
-                .setDefaultOutcome(new Modified(true, false))
-                .setOutcomes(
-                        Accepted.DESCRIPTOR_SYMBOL,
-                        Rejected.DESCRIPTOR_SYMBOL,
-                        Released.DESCRIPTOR_SYMBOL,
-                        Modified.DESCRIPTOR_SYMBOL);
-        accept(
-                attach ->
-                        attach.setSource(source)
-                                .setSenderSettleMode(
-                                        presettled
-                                                ? SenderSettleMode.SETTLED
-                                                : SenderSettleMode.UNSETTLED));
-    }
-
-    private boolean isStream() {
+    @Override
+    boolean isStream() {
         return queue != null && queue.type() == QueueView.Type.STREAM;
     }
 
     @Override
     void onFlow(Flow flow) throws ClientException {
-        if (flow.getProperties() != null && flow.getProperties().get(TRANSACTION_ID) != null) {
-            throw new ClientException(
-                    Kind.UNSUPPORTED,
-                    "Transactional acquisition (txn-id in a flow) is not supported");
-        }
+
         if (consumer == null) {
             await(
                     connection
@@ -312,58 +309,20 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
                     resolved -> consume(resolved, "", false, FieldTable.EMPTY, () -> onFlow(flow)));
             return;
         }
-        updateCredit(flow);
-        long current = ++flowCount;
-        boolean drain = flow.getDrain();
-        echoPending |= flow.getEcho();
-        // A client that stops the link takes the echo to mean that no delivery follows.
-        if (drain || (echoPending && credit() == 0)) {
-            consumer.handle()
-                    .setCredit(
-                            credit(),
-                            () -> {
-                                if (current == flowCount) {
-                                    respondToFlow(drain);
-                                }
-                            });
-        } else {
-            consumer.handle().setCredit(credit(), null);
-            if (echoPending) {
-                respondToFlow(false);
-            }
-        }
+        super.onFlow(flow);
     }
 
-    private void respondToFlow(boolean drained) {
-        echoPending = false;
-        sendFlow(drained);
+    @Override
+    void setQueueCredit(long count, @Nullable Runnable onDrained) {
+        Check.present(consumer, "the link has no consumer").handle().setCredit(count, onDrained);
     }
 
     @Override
     public void onDelivery(ClientConsumer from, long deliveryTag, Delivery delivery) {
-        if (!isAttached() && !presettled) {
-            from.settle(deliveryTag, false, isStream() ? Settlement.ACK : Settlement.RELEASE);
-            return;
-        }
-        TransferPayload payload;
-        try {
-            payload = MessageExporter.encode(delivery, isStream(), isJms);
-        } catch (RuntimeException bug) {
-            // The queue session would skip the rest of its batch.
-            fail(ClientException.of(bug));
-            return;
-        }
-        if (payload.remaining() > maxMessageBytes) {
-            fail(
-                    new Amqp10Exception(
-                            LinkError.MESSAGE_SIZE_EXCEEDED,
-                            "Message of %d bytes exceeds the receiver's max-message-size of %d"
-                                    .formatted(payload.remaining(), maxMessageBytes)));
-            return;
-        }
-        hasSentUnsettled |= !presettled;
-        send(deliveryTag, presettled, payload);
-        if (presettled && isStream()) {
+        if (streamFilter != null && !streamFilter.matches(delivery.message(), isJms)) {
+            from.settle(deliveryTag, false, Settlement.ACK);
+            refundCredit();
+        } else if (deliver(from, deliveryTag, delivery) && presettled && isStream()) {
             from.settle(deliveryTag, false, Settlement.ACK);
         }
     }
@@ -375,43 +334,7 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
 
     @Override
     public void onEnded(ClientConsumer from, ClientException reason) {
-        fail(
-                reason.kind() == Kind.NOT_FOUND
-                        ? new Amqp10Exception(AmqpError.RESOURCE_DELETED, reason.getMessage())
-                        : reason);
-    }
-
-    ClientConsumer consumer() {
-        return Check.present(consumer, "the link has no consumer");
-    }
-
-    /// Lets a JMS consumer's next rejections reach `ActiveMQ.DLQ`, whichever protocol created the queue.
-    CompletableFuture<Void> prepareReject() {
-        return isJms
-                ? connection
-                        .jms()
-                        .prepareReject(consumer().queue())
-                        .thenAccept(prepared -> rejection = prepared)
-                : completedFuture(null);
-    }
-
-    void settle(long deliveryTag, @Nullable Object outcome) {
-        consumer().settle(deliveryTag, false, toSettlement(outcome));
-    }
-
-    /// A JMS client releases only messages that the application has not seen. RabbitMQ's clients release a message to retry it, which must count towards the delivery limit.
-    Settlement toSettlement(@Nullable Object outcome) {
-        if (isStream()) {
-            return Settlement.ACK;
-        }
-        return switch (outcome) {
-            case Accepted _ -> Settlement.ACK;
-            case Rejected _ -> rejection;
-            case Modified modified when modified.isUndeliverableHere() -> rejection;
-            case Modified modified when !modified.isDeliveryFailed() -> Settlement.RETURN;
-            case Released _ -> isJms ? Settlement.RELEASE : Settlement.RETURN;
-            case null, default -> Settlement.REQUEUE;
-        };
+        onSourceEnded(reason);
     }
 
     @Override
@@ -426,16 +349,13 @@ final class ConsumerLink extends SendingLink implements ClientConsumer.Listener 
     }
 
     private CompletableFuture<Void> closeConsumer(Ending ending) {
-        session.window.discard(this);
-        if (hasSentUnsettled) {
-            session.unsettled.discard(this);
-        }
+        discardDeliveries();
         if (consumer == null) {
             return completedFuture(null);
         }
         if (isJms && ending != Ending.FAILED) {
             // The client has settled all that the application saw; the rest was only prefetched.
-            consumer.settle(0, true, toSettlement(Released.getInstance()));
+            consumer.settle(0, true, toSettlement(consumer, Released.getInstance()));
         }
         return consumer.close();
     }

@@ -51,10 +51,10 @@ final class DeclaredTransaction {
 
     /// Records the outcome of a delivery, which takes effect at the commit.
     void retire(Unsettled delivery, DeliveryState outcome) {
-        ConsumerLink link = delivery.link();
         retired.add(new Retired(delivery, outcome));
         try {
-            if (!work.settle(link.consumer(), delivery.tag(), false, link.toSettlement(outcome))) {
+            if (!work.settle(
+                    delivery.from(), delivery.tag(), false, delivery.settlementOf(outcome))) {
                 doom(REQUEUED);
             }
         } catch (ClientException refused) {

@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.management.ManagementHandler;
+import io.mainstay.head.amqp10.management.ManagementResponse;
 import io.mainstay.head.amqp10.message.MessageSections;
 import io.mainstay.head.amqp10.message.NodeAddress;
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
@@ -16,6 +17,7 @@ import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.transport.Attach;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
 
@@ -61,6 +63,16 @@ final class ManagementRequestLink extends ReceivingLink {
         }
         Object body = message.decodeValue();
         settle(delivery, Accepted.getInstance());
+        if (request.getSubject().equals("PUT")
+                && request.getTo().equals("/auth/tokens")
+                && body instanceof Binary secret) {
+            connection.await(
+                    connection.login(
+                            connection.client().user().name(),
+                            new String(secret.asByteArray(), StandardCharsets.UTF_8)),
+                    _ -> responses.respond(id, ManagementResponse.NO_CONTENT));
+            return;
+        }
         connection.await(
                 new ManagementHandler(connection.client(), connection.listener().nodeName())
                         .handle(request.getSubject(), request.getTo(), body),

@@ -25,7 +25,6 @@ final class ManagementResponseLink extends SendingLink {
     private static final int MAX_QUEUED_BYTES = 1 << 20;
 
     private String name = "";
-    private long responses;
 
     ManagementResponseLink(Amqp10Session session, Attach request) {
         super(session, request);
@@ -67,7 +66,7 @@ final class ManagementResponseLink extends SendingLink {
                         .write(new ApplicationProperties(Map.of("http:response", "1.1")))
                         .beginSection(AmqpValue.DESCRIPTOR_CODE)
                         .write(response.body());
-        send(responses++, true, new TransferPayload().add(message.bytes()));
+        send(null, 0, new TransferPayload().add(message.bytes()));
     }
 
     @Override

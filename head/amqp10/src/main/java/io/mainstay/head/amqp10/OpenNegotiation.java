@@ -70,7 +70,7 @@ final class OpenNegotiation {
                 properties);
     }
 
-    /// The product and version are RabbitMQ's, because its clients check them. With a version above 4.0 they would also use filter expressions and token refresh.
+    /// The product and version are RabbitMQ's, because its clients check them. They use SQL filters and direct reply-to from 4.2 on.
     static Open accept(String nodeName, int maxSessions) {
         return new Open()
                 .setContainerId(nodeName)
@@ -88,7 +88,7 @@ final class OpenNegotiation {
                                 Symbol.valueOf("product"),
                                 "RabbitMQ",
                                 Symbol.valueOf("version"),
-                                "4.0.9",
+                                "4.2.0",
                                 Symbol.valueOf("platform"),
                                 "Mainstay",
                                 Symbol.valueOf("node"),

@@ -13,16 +13,21 @@ import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientPublisher;
+import io.mainstay.messaging.client.ClientTransaction;
 import io.mainstay.messaging.client.DirectReplyRouter;
+import io.mainstay.messaging.jms.DestinationSyntax;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -62,9 +67,34 @@ final class PublisherLink extends ReceivingLink {
         } else if (wanted.getAddress() == null || wanted.getAddress().isEmpty()) {
             acceptTarget(actual, null);
         } else {
-            target = NodeAddress.parse(wanted.getAddress(), type);
+            target = NodeAddress.parseTerminus(wanted.getAddress(), type);
             await(prepare(target), _ -> acceptTarget(actual, null));
         }
+    }
+
+    private boolean isComposite(JmsDestination destination) {
+        return DestinationSyntax.isComposite(destination)
+                && !connection.jms().isExistingQueue(destination);
+    }
+
+    private List<JmsDestination> partsOf(JmsDestination destination) throws ClientException {
+        List<JmsDestination> parts = DestinationSyntax.split(destination);
+        for (JmsDestination part : parts) {
+            if (DestinationSyntax.isQueuePattern(part) && !connection.jms().isExistingQueue(part)) {
+                throw Amqp10Exception.invalidField(
+                        "Cannot send to the queue wildcard '%s'".formatted(part.name()));
+            }
+        }
+        return parts;
+    }
+
+    private NodeAddress addressOf(MessageSections message) throws ClientException {
+        if (target instanceof NodeAddress.DeprecatedRoute route && route.key() == null) {
+            return new NodeAddress.Exchange(
+                    route.exchange(),
+                    Objects.requireNonNullElse(message.properties().getSubject(), ""));
+        }
+        return target == null ? message.to() : target;
     }
 
     private boolean isReady(NodeAddress address) throws ClientException {
@@ -72,10 +102,12 @@ final class PublisherLink extends ReceivingLink {
             case NodeAddress.Queue(String name) ->
                     connection.client().vhost().queue(name) != null
                             || DirectReplyRouter.isReplyKey(name);
-            case NodeAddress.Exchange(String name, String _) ->
-                    connection.client().vhost().exchange(name) != null;
+            case NodeAddress.Exchange _, NodeAddress.DeprecatedRoute _ ->
+                    connection.client().vhost().exchange(address.exchange()) != null;
             case NodeAddress.Jms(JmsDestination destination) ->
-                    connection.jms().isReady(destination);
+                    isComposite(destination)
+                            ? partsOf(destination).stream().allMatch(connection.jms()::isReady)
+                            : connection.jms().isReady(destination);
         };
     }
 
@@ -87,16 +119,16 @@ final class PublisherLink extends ReceivingLink {
         }
         return switch (address) {
             case NodeAddress.Queue(String name) -> connection.client().topology().queue(name);
-            case NodeAddress.Exchange(String name, String _) ->
-                    connection.client().topology().exchange(name);
+            case NodeAddress.Exchange _, NodeAddress.DeprecatedRoute _ ->
+                    connection.client().topology().exchange(address.exchange());
             case NodeAddress.Jms(JmsDestination destination) ->
-                    connection.jms().prepare(destination);
+                    connection.jms().prepareAll(partsOf(destination));
         };
     }
 
     @Override
     void onMessage(Incoming delivery, MessageSections message) throws ClientException {
-        NodeAddress address = target == null ? message.to() : target;
+        NodeAddress address = addressOf(message);
         if (isReady(address)) {
             publish(delivery, message, address);
         } else {
@@ -109,33 +141,92 @@ final class PublisherLink extends ReceivingLink {
 
     private void onMissing(Incoming delivery, NodeAddress address, ClientException error) {
         boolean isAbsent = error.kind() == Kind.NOT_FOUND;
-        if (isAbsent && address instanceof NodeAddress.Queue && delivery.transaction() == null) {
+        boolean isQueue = address instanceof NodeAddress.Queue;
+        boolean isUnroutable = isQueue || (target != null && !(address instanceof NodeAddress.Jms));
+        if (isAbsent && isUnroutable && delivery.transaction() == null) {
             settle(delivery, Released.getInstance());
         } else {
             reject(delivery, error);
         }
         if (isAbsent && target != null) {
-            fail(error);
+            fail(
+                    isQueue
+                            ? new Amqp10Exception(AmqpError.RESOURCE_DELETED, error.getMessage())
+                            : error);
         }
     }
 
     private void publish(Incoming delivery, MessageSections sections, NodeAddress address)
             throws ClientException {
         long nowMs = connection.listener().clock().wallMs();
-        boolean isTopic =
-                address instanceof NodeAddress.Jms(JmsDestination destination)
-                        && destination.isTopic();
-        ComposedMessage message =
-                MessageImporter.toStored(
-                        sections, address, isTopic ? connection.jms().origin() : null, nowMs);
-        if (MessageImporter.delayMs(sections, nowMs) == 0) {
-            submit(delivery, message, isTopic, false);
+        boolean delayed = MessageImporter.delayMs(sections, nowMs) > 0;
+        Request submission;
+        if (address instanceof NodeAddress.Jms(JmsDestination destination)
+                && isComposite(destination)) {
+            submission = () -> submitCopies(delivery, sections, partsOf(destination), nowMs);
         } else {
+            submission =
+                    () ->
+                            submit(
+                                    delivery,
+                                    toStored(sections, address, nowMs),
+                                    isTopic(address),
+                                    delayed);
+        }
+        if (delayed) {
             connection.await(
                     connection.client().topology().enableScheduling(),
-                    _ -> handle(delivery, () -> submit(delivery, message, isTopic, true)),
+                    _ -> handle(delivery, submission),
                     error -> reject(delivery, error));
+        } else {
+            submission.run();
         }
+    }
+
+    private static boolean isTopic(NodeAddress address) {
+        return address instanceof NodeAddress.Jms(JmsDestination destination)
+                && destination.isTopic();
+    }
+
+    private ComposedMessage toStored(MessageSections sections, NodeAddress address, long nowMs)
+            throws ClientException {
+        return MessageImporter.toStored(
+                sections, address, isTopic(address) ? connection.jms().origin() : null, nowMs);
+    }
+
+    /// Stores a message in all parts of a composite destination, or in none.
+    private void submitCopies(
+            Incoming delivery, MessageSections sections, List<JmsDestination> parts, long nowMs)
+            throws ClientException {
+        boolean delayed = MessageImporter.delayMs(sections, nowMs) > 0;
+        if (delivery.transaction() instanceof TransactionalState state) {
+            for (JmsDestination part : parts) {
+                connection
+                        .transactions
+                        .require(state.getTxnId())
+                        .publish(toStored(sections, new NodeAddress.Jms(part), nowMs), delayed);
+            }
+            settle(delivery, Accepted.getInstance());
+            return;
+        }
+        ClientTransaction copies = connection.client().begin();
+        try {
+            for (JmsDestination part : parts) {
+                ComposedMessage copy = toStored(sections, new NodeAddress.Jms(part), nowMs);
+                if (delayed) {
+                    copies.schedule(copy);
+                } else {
+                    copies.publish(copy);
+                }
+            }
+        } catch (ClientException refused) {
+            copies.rollback();
+            throw refused;
+        }
+        connection.await(
+                copies.commit(),
+                _ -> settle(delivery, Accepted.getInstance()),
+                error -> reject(delivery, error));
     }
 
     private void submit(

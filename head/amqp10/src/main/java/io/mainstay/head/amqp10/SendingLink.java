@@ -2,11 +2,13 @@ package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.TransferPayload;
+import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientException;
 
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
@@ -36,10 +38,12 @@ abstract class SendingLink extends Amqp10Link {
     }
 
     /// Sends a message, even if the client has revoked its credit while it was on its way from the queue.
-    final void send(long tag, boolean settled, TransferPayload payload) {
+    ///
+    /// @param from the consumer that settles `tag`; `null` to send the message settled
+    final void send(@Nullable ClientConsumer from, long tag, TransferPayload payload) {
         deliveryCount++;
         credit = Math.max(0, credit - 1);
-        session.window.send(this, tag, settled, payload);
+        session.window.send(this, from, tag, payload);
     }
 
     /// Reports the link's state.

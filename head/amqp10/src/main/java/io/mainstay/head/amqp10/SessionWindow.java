@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.wire.TransferPayload;
+import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ConnectionWindow;
@@ -8,6 +9,7 @@ import io.mainstay.messaging.client.ConnectionWindow;
 import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -28,7 +30,12 @@ final class SessionWindow {
 
     /// @param tag the consumer's number of the delivery
     private record QueuedDelivery(
-            SendingLink link, long tag, Transfer transfer, TransferPayload payload, int bytes)
+            SendingLink link,
+            @Nullable ClientConsumer from,
+            long tag,
+            Transfer transfer,
+            TransferPayload payload,
+            int bytes)
             implements Queued {}
 
     private record QueuedFlow(SendingLink link, Flow flow) implements Queued {}
@@ -38,6 +45,7 @@ final class SessionWindow {
     private int nextIncomingId;
     private int nextOutgoingId;
     private long clientWindow;
+    private long lastDeliveryTag;
     private volatile boolean stalled;
 
     SessionWindow(Amqp10Session session, Begin begin) {
@@ -100,14 +108,15 @@ final class SessionWindow {
         }
     }
 
-    void send(SendingLink link, long tag, boolean settled, TransferPayload payload) {
+    void send(SendingLink link, @Nullable ClientConsumer from, long tag, TransferPayload payload) {
         Transfer transfer =
                 new Transfer()
                         .setHandle(link.handle)
-                        .setDeliveryTag(ByteBuffer.allocate(Long.BYTES).putLong(tag).array())
+                        .setDeliveryTag(
+                                ByteBuffer.allocate(Long.BYTES).putLong(++lastDeliveryTag).array())
                         .setMessageFormat(0)
-                        .setSettled(settled);
-        enqueue(new QueuedDelivery(link, tag, transfer, payload, payload.remaining()));
+                        .setSettled(from == null);
+        enqueue(new QueuedDelivery(link, from, tag, transfer, payload, payload.remaining()));
     }
 
     private void enqueue(Queued item) {
@@ -153,8 +162,9 @@ final class SessionWindow {
         for (; clientWindow > 0 && delivery.payload().remaining() > 0; clientWindow--) {
             if (!transfer.hasDeliveryId()) {
                 transfer.setDeliveryId(
-                        delivery.link() instanceof ConsumerLink consumer && !transfer.getSettled()
-                                ? session.unsettled.add(consumer, delivery.tag())
+                        delivery.link() instanceof QueueSourceLink link
+                                        && delivery.from() instanceof ClientConsumer from
+                                ? session.unsettled.add(link, from, delivery.tag())
                                 : session.unsettled.skipId());
             }
             session.connection.out.writeTransfer(session.channel, transfer, delivery.payload());

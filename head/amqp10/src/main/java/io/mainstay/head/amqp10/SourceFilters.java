@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10;
 
 import io.mainstay.head.amqp10.message.FieldValues;
+import io.mainstay.head.amqp10.message.StreamFilter;
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
 import io.mainstay.head.amqp10.wire.StreamOffsetDecoder;
 import io.mainstay.messaging.client.ClientErrors.Kind;
@@ -18,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /// The filters of a consumer's source.
 ///
 /// @param selector a JMS selector, or empty
 /// @param streamOffset a value of the consumer argument `x-stream-offset`
-record SourceFilters(String selector, boolean noLocal, @Nullable Object streamOffset) {
+record SourceFilters(
+        String selector, boolean noLocal, @Nullable Object streamOffset, StreamFilter stream) {
 
     private static final Set<Object> SELECTOR =
             Set.of(
@@ -36,7 +39,8 @@ record SourceFilters(String selector, boolean noLocal, @Nullable Object streamOf
     private static final Symbol STREAM_OFFSET = Symbol.valueOf(StreamOffsetDecoder.DESCRIPTOR);
 
     /// Rejects a filter that would not take effect: most clients do not notice if the server's source omits it.
-    static SourceFilters of(Source source) throws ClientException {
+    static SourceFilters of(Source source, LongSupplier nowMs) throws ClientException {
+        StreamFilter stream = new StreamFilter(nowMs);
         String selector = "";
         boolean noLocal = false;
         Object offset = null;
@@ -62,14 +66,14 @@ record SourceFilters(String selector, boolean noLocal, @Nullable Object streamOf
                     && offset == null
                     && FieldValues.toField(value) instanceof Object field) {
                 offset = field;
-            } else {
+            } else if (!stream.add(descriptor, value)) {
                 throw new ClientException(
                         Kind.UNSUPPORTED,
-                        "Filter '%s' is not supported (allowed: one JMS selector, no-local, %s)"
+                        "Filter '%s' is not supported (allowed: one JMS selector, no-local, %s, stream filters)"
                                 .formatted(name, STREAM_OFFSET));
             }
         }
-        return new SourceFilters(selector, noLocal, offset);
+        return new SourceFilters(selector, noLocal, offset, stream);
     }
 
     private static String checkSelector(String text) throws ClientException {

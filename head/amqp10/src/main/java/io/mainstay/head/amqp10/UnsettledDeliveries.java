@@ -1,8 +1,12 @@
 package io.mainstay.head.amqp10;
 
+import io.mainstay.head.amqp10.message.OutcomeAnnotations;
 import io.mainstay.head.amqp10.wire.Amqp10Exception;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.client.ClientConsumer;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
+import io.mainstay.messaging.message.FieldTable;
 
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Modified;
@@ -27,7 +31,16 @@ final class UnsettledDeliveries {
 
     /// @param id the delivery id without wraparound; the wire has its low 32 bits
     /// @param tag the consumer's number of the delivery
-    record Unsettled(long id, ConsumerLink link, long tag) {}
+    record Unsettled(long id, QueueSourceLink link, ClientConsumer from, long tag) {
+
+        Settlement settlementOf(@Nullable Object outcome) {
+            return link.toSettlement(from, outcome);
+        }
+
+        void settle(@Nullable Object outcome) {
+            from.settle(tag, false, settlementOf(outcome));
+        }
+    }
 
     private final Amqp10Session session;
     private final TreeMap<Long, Unsettled> byId = new TreeMap<>();
@@ -49,12 +62,12 @@ final class UnsettledDeliveries {
         return (int) nextId++;
     }
 
-    int add(ConsumerLink link, long tag) {
-        byId.put(nextId, new Unsettled(nextId, link, tag));
+    int add(QueueSourceLink link, ClientConsumer from, long tag) {
+        byId.put(nextId, new Unsettled(nextId, link, from, tag));
         return skipId();
     }
 
-    void discard(ConsumerLink link) {
+    void discard(QueueSourceLink link) {
         for (Iterator<Unsettled> all = byId.values().iterator(); all.hasNext(); ) {
             Unsettled delivery = all.next();
             if (delivery.link() == link) {
@@ -89,9 +102,9 @@ final class UnsettledDeliveries {
                 || (outcome instanceof Modified modified && modified.isUndeliverableHere())) {
             CompletableFuture<?>[] prepared =
                     byId.subMap(first, first + count).values().stream()
-                            .map(Unsettled::link)
+                            .map(each -> Map.entry(each.link, each.from))
                             .distinct()
-                            .map(ConsumerLink::prepareReject)
+                            .map(source -> source.getKey().prepareReject(source.getValue()))
                             .toArray(CompletableFuture<?>[]::new);
             session.connection.await(
                     CompletableFuture.allOf(prepared),
@@ -108,8 +121,8 @@ final class UnsettledDeliveries {
         List<Unsettled> deliveries = new ArrayList<>(range.values());
         if (outcome instanceof Modified modified
                 && modified.getMessageAnnotations() != null
-                && !modified.getMessageAnnotations().isEmpty()) {
-            rejectAnnotations(deliveries, state);
+                && !modified.getMessageAnnotations().isEmpty()
+                && !tryAnnotate(deliveries, modified, state)) {
             return;
         }
         range.clear();
@@ -134,20 +147,35 @@ final class UnsettledDeliveries {
             return;
         }
         for (Unsettled delivery : deliveries) {
-            delivery.link().settle(delivery.tag(), outcome);
+            delivery.settle(outcome);
         }
         if (!disposition.getSettled() && !deliveries.isEmpty()) {
             writeSettled(first, deliveries.getLast().id(), state);
         }
     }
 
-    /// A stored message cannot change. A disposition has no response, so the error ends the links.
-    private void rejectAnnotations(List<Unsettled> deliveries, DeliveryState state) {
-        String reason =
-                "The message-annotations of a modified outcome are not supported: publish a changed copy instead";
-        session.connection.transactions.doom(state, reason);
-        ClientException error = new ClientException(Kind.UNSUPPORTED, reason);
-        deliveries.forEach(delivery -> delivery.link().fail(error));
+    /// A disposition has no response, so an error ends the links.
+    private boolean tryAnnotate(List<Unsettled> deliveries, Modified outcome, DeliveryState state) {
+        try {
+            if (state instanceof TransactionalState) {
+                throw new ClientException(
+                        Kind.UNSUPPORTED,
+                        "A modified outcome with message-annotations cannot be part of a transaction");
+            }
+            FieldTable headers = OutcomeAnnotations.toHeaders(outcome.getMessageAnnotations());
+            for (Unsettled delivery : deliveries) {
+                if (!delivery.from.annotate(delivery.tag, headers)) {
+                    throw new ClientException(
+                            Kind.UNSUPPORTED,
+                            "A modified outcome can have message-annotations after 'mainstay cluster finalize'");
+                }
+            }
+            return true;
+        } catch (ClientException error) {
+            session.connection.transactions.doom(state, error.getMessage());
+            deliveries.forEach(delivery -> delivery.link().fail(error));
+            return false;
+        }
     }
 
     void onDischarged(Unsettled delivery, DeliveryState outcome) {
@@ -161,7 +189,7 @@ final class UnsettledDeliveries {
         if (retired.remove(delivery.id()) != null && delivery.link().isAttached()) {
             byId.put(delivery.id(), delivery);
         } else {
-            delivery.link().settle(delivery.tag(), null);
+            delivery.settle(null);
         }
     }
 

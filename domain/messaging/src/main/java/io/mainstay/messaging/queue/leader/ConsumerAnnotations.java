@@ -4,6 +4,7 @@ import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.state.QueueMemory;
 
@@ -51,6 +52,14 @@ final class ConsumerAnnotations {
             remove(tables.firstEntry().getKey());
             warnOnce();
         }
+    }
+
+    void countUnfailedReturn(long sequence) {
+        int before =
+                of(sequence).get(MessageHeaders.UNFAILED_RETURNS) instanceof Integer count
+                        ? count
+                        : 0;
+        add(sequence, FieldTable.EMPTY.with(MessageHeaders.UNFAILED_RETURNS, before + 1));
     }
 
     private FieldTable of(long sequence) {

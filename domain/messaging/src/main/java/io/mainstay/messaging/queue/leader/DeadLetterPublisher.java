@@ -14,6 +14,7 @@ import io.mainstay.messaging.message.DeathHeaders;
 import io.mainstay.messaging.message.DelayHeader;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
@@ -375,7 +376,7 @@ final class DeadLetterPublisher {
     private RepublishedMessage buildDeadLetter(
             PendingDeadLetter item, StoredMessage message, Set<QueueView> targets) {
         MessageProperties properties = properties(message);
-        FieldTable headers = properties.headers();
+        FieldTable headers = properties.headers().without(MessageHeaders.UNFAILED_RETURNS);
         List<String> keys = new ArrayList<>();
         keys.add(message.routingKey());
         keys.addAll(DeathHeaders.extraRoutingKeys(headers, "CC"));

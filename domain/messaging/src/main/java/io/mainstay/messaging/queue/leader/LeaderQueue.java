@@ -423,7 +423,12 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 remove(sequence);
             }
             case REQUEUE -> requeue(sequence, owner.hasOptions());
-            case RETURN -> requeue(sequence, false);
+            case RETURN -> {
+                if (view.type() == QueueView.Type.QUORUM) {
+                    annotations.countUnfailedReturn(sequence);
+                }
+                requeue(sequence, false);
+            }
             case RELEASE -> release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
             case REJECT_JMS -> discard(sequence, DeadLetterReason.REJECTED, true, true);

@@ -205,6 +205,11 @@ final class SimJmsClients {
                 return;
             }
             long id = delivery.message().body().getLong();
+            Object annotation = delivery.message().decodeProperties().headers().get("x-released");
+            require(
+                    annotation == null || annotation.equals(id),
+                    "message %d has a foreign annotation",
+                    id);
             require(credit-- > 0, "message %d exceeds the credit", id);
             require(color < 0 || id % COLORS == color, "message %d does not match", id);
             if (browsing) {
@@ -248,6 +253,7 @@ final class SimJmsClients {
             unackedIds.remove(id);
             if (!workload.isHealed() && random.nextInt(6) == 0) {
                 released++;
+                consumer.annotate(sequence, FieldTable.EMPTY.with("x-released", id));
                 consumer.settle(
                         sequence,
                         sequence,

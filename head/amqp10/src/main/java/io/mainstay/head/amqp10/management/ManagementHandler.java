@@ -14,6 +14,7 @@ import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.client.ClientException;
 import io.mainstay.messaging.client.ClientTopology;
+import io.mainstay.messaging.client.DirectReplyRouter;
 
 import org.apache.qpid.protonj2.types.UnsignedInteger;
 import org.apache.qpid.protonj2.types.UnsignedLong;
@@ -91,7 +92,10 @@ public final class ManagementHandler {
                 + " "
                 + resource.group(1)
                 + Objects.requireNonNullElse(resource.group(3), "")) {
-            case "GET queues" -> topology.queue(name).thenCompose(queue -> describe(200, queue));
+            case "GET queues" ->
+                    DirectReplyRouter.isReplyKey(name)
+                            ? describeReplyKey(name)
+                            : topology.queue(name).thenCompose(queue -> describe(200, queue));
             case "PUT queues" -> declareQueue(name, body);
             case "DELETE queues" ->
                     topology.deleteQueue(name, false, false)
@@ -150,6 +154,40 @@ public final class ManagementHandler {
                                 fields.flag("internal", false),
                                 fields.arguments()))
                 .thenApply(_ -> ManagementResponse.NO_CONTENT);
+    }
+
+    /// Responders use this to check whether a requester still waits.
+    private CompletableFuture<ManagementResponse> describeReplyKey(String key) {
+        CompletableFuture<Boolean> exists = new CompletableFuture<>();
+        client.replies().find(key, exists::complete);
+        Map<String, Object> fields =
+                Map.of(
+                        "name",
+                        key,
+                        "vhost",
+                        client.vhostName(),
+                        "type",
+                        "rabbit_volatile_queue",
+                        "durable",
+                        false,
+                        "auto_delete",
+                        true,
+                        "exclusive",
+                        true,
+                        "arguments",
+                        Map.of(),
+                        "message_count",
+                        UnsignedLong.ZERO,
+                        "consumer_count",
+                        UnsignedInteger.ONE);
+        return exists.thenApply(
+                found ->
+                        found
+                                ? new ManagementResponse(200, fields)
+                                : new ManagementResponse(
+                                        404,
+                                        "no queue '%s' in vhost '%s'"
+                                                .formatted(key, client.vhostName())));
     }
 
     private static ManagementResponse messageCount(long messages) {

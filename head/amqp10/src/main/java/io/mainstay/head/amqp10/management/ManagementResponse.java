@@ -6,5 +6,5 @@ import org.jspecify.annotations.Nullable;
 /// @param body an AMQP value; for an error, its message
 public record ManagementResponse(int status, @Nullable Object body) {
 
-    static final ManagementResponse NO_CONTENT = new ManagementResponse(204, null);
+    public static final ManagementResponse NO_CONTENT = new ManagementResponse(204, null);
 }

@@ -1,9 +1,11 @@
 package io.mainstay.head.amqp10.message;
 
+import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
 
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnsignedInteger;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,13 @@ final class DeathAnnotation {
         fields.put(Symbol.valueOf("reason"), Symbol.valueOf(String.valueOf(death.get("reason"))));
         if (death.get("time") instanceof FieldValue.Timestamp time) {
             fields.put(Symbol.valueOf("first-time"), FieldValues.fromField(time));
+            fields.put(Symbol.valueOf("last-time"), FieldValues.fromField(time));
+        }
+        if (death.get("original-expiration") instanceof String ttl && ttl.matches("[0-9]{1,10}")) {
+            fields.put(
+                    Symbol.valueOf("ttl"),
+                    UnsignedInteger.valueOf(
+                            Math.min(Long.parseLong(ttl), ComposedMessage.MAX_TTL_MS)));
         }
         fields.put(Symbol.valueOf("exchange"), FieldValues.text(death.get("exchange")));
         if (death.get("count") instanceof Long count) {

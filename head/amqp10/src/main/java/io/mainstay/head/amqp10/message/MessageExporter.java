@@ -7,6 +7,8 @@ import io.mainstay.head.amqp10.wire.ValueWriter;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.JmsDestination;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.DeathHeaders;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,21 +67,48 @@ public final class MessageExporter {
     }
 
     /// @param forJms whether addresses are JMS names instead of RabbitMQ's paths
-    public static TransferPayload encode(Delivery delivery, boolean isFromStream, boolean forJms) {
-        return new MessageExporter(delivery.message(), forJms).encode(delivery, isFromStream);
+    public static TransferPayload encode(Delivery delivery, QueueView.Type from, boolean forJms) {
+        return new MessageExporter(delivery.message(), forJms).encode(delivery, from);
     }
 
-    private TransferPayload encode(Delivery delivery, boolean isFromStream) {
+    /// Returns the fields that a consumer would receive.
+    static MessageFields fieldsOf(StoredMessage message, boolean forJms) {
+        MessageExporter exporter = new MessageExporter(message, forJms);
+        exporter.exportSections();
+        Map<Object, @Nullable Object> application = new HashMap<>();
+        exporter.published
+                .applicationProperties
+                .entries()
+                .forEach((name, entry) -> application.put(name, entry.value()));
+        application.putAll(exporter.addedProperties);
+        return new MessageFields(
+                exporter.stored.has(Property.PRIORITY)
+                        ? exporter.stored.priority()
+                        : Header.DEFAULT_PRIORITY,
+                exporter.published.properties,
+                application);
+    }
+
+    /// Returns the body sections.
+    private List<ByteBuffer> exportSections() {
         stored.headers().values().forEach(this::exportHeader);
         List<ByteBuffer> body = exportBody();
         exportProperties();
         exportAddresses();
+        return body;
+    }
+
+    private TransferPayload encode(Delivery delivery, QueueView.Type from) {
+        List<ByteBuffer> body = exportSections();
         addedAnnotations.put(MessageImporter.EXCHANGE, message.exchange());
         addedAnnotations.put(MessageImporter.ROUTING_KEY, message.routingKey());
         if (stored.has(Property.APP_ID)) {
             addedAnnotations.put(MessageImporter.APP_ID, stored.appId());
         }
-        if (isFromStream) {
+        if (from == QueueView.Type.QUORUM && delivery.returns() > 0) {
+            addedAnnotations.put("x-delivery-count", (long) delivery.returns());
+        }
+        if (from == QueueView.Type.STREAM) {
             addedAnnotations.put("x-stream-offset", delivery.sequence());
         }
 
@@ -106,11 +136,21 @@ public final class MessageExporter {
         if (stored.expiration() instanceof String ttl && TTL.matcher(ttl).matches()) {
             header.setTimeToLive(Math.min(Long.parseLong(ttl), ComposedMessage.MAX_TTL_MS));
         }
-        if (delivery.redelivered()) {
-            // A JMS client derives the redelivered flag from the count.
-            header.setDeliveryCount(Math.max(forJms ? 1 : 0, delivery.returns()));
+        // A JMS client derives the redelivered flag from the count, and dead-letters by it.
+        long count = forJms ? delivery.redeliveries() : failedDeliveries(delivery);
+        if (count > 0) {
+            header.setDeliveryCount(Math.min(count, Integer.MAX_VALUE));
         }
         return header;
+    }
+
+    private long failedDeliveries(Delivery delivery) {
+        long unfailed =
+                stored.headers().get(MessageHeaders.UNFAILED_RETURNS) instanceof Integer count
+                        ? count
+                        : 0;
+        return Math.max(0, delivery.returns() - unfailed)
+                + DeathHeaders.rejectCount(stored.headers());
     }
 
     /// Adds a header unless the envelope has it with the same value.
@@ -128,7 +168,7 @@ public final class MessageExporter {
         if (name.equals(DeathAnnotation.HEADER) && field instanceof List<?> deaths) {
             addedAnnotations.put(DeathAnnotation.NAME, DeathAnnotation.of(deaths));
         } else if (isAnnotation) {
-            addedAnnotations.put(name, FieldValues.fromField(field));
+            addedAnnotations.put(name, OutcomeAnnotations.valueOf(stored.headers(), name, field));
         } else if (!FieldValues.isCompound(field)) {
             addedProperties.put(name, FieldValues.fromField(field));
         }

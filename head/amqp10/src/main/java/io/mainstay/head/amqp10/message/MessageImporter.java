@@ -212,7 +212,7 @@ public final class MessageImporter {
                                     message.annotations.get(JmsNodeType.REPLY_TO_ANNOTATION)))) {
                         case NodeAddress.Queue(String name) -> name;
                         case NodeAddress.Jms(JmsDestination destination) -> destination.replyTo();
-                        case NodeAddress.Exchange _ -> text;
+                        case NodeAddress.Exchange _, NodeAddress.DeprecatedRoute _ -> text;
                     });
         } catch (ClientException addressOfAnotherBroker) {
             return ifShort(text);

@@ -18,8 +18,6 @@ public sealed interface NodeAddress {
     String QUEUES = "/queues/";
     String EXCHANGES = "/exchanges/";
 
-    // ActiveMQ's prefixes, which override a capability or an annotation.
-    String QUEUE_PREFIX = "queue://";
     String TOPIC_PREFIX = "topic://";
 
     String exchange();
@@ -42,7 +40,17 @@ public sealed interface NodeAddress {
     /// `/exchanges/NAME` or `/exchanges/NAME/KEY`.
     record Exchange(String exchange, String routingKey) implements NodeAddress {}
 
-    /// A plain name, `queue://NAME` or `topic://NAME`, which follows the conventions of JMS.
+    /// `/exchange/NAME/KEY` or `/topic/KEY`, which may also be a source.
+    ///
+    /// @param key `null` if each message has it as its subject
+    record DeprecatedRoute(String exchange, @Nullable String key) implements NodeAddress {
+        @Override
+        public String routingKey() {
+            return Objects.requireNonNullElse(key, "");
+        }
+    }
+
+    /// A plain name, or one with a prefix such as `topic://`, which follows the conventions of JMS.
     record Jms(JmsDestination destination) implements NodeAddress {
         @Override
         public String exchange() {
@@ -57,15 +65,12 @@ public sealed interface NodeAddress {
 
     /// @param type the type of a plain name; a queue if `null`
     static NodeAddress parse(String text, @Nullable JmsNodeType type) throws ClientException {
-        if (hasPrefix(text, QUEUE_PREFIX)) {
-            return new Jms(
-                    JmsNodeType.QUEUE.destination(
-                            checkLength(text.substring(QUEUE_PREFIX.length()))));
-        }
-        if (hasPrefix(text, TOPIC_PREFIX)) {
-            return new Jms(
-                    JmsNodeType.TOPIC.destination(
-                            checkLength(text.substring(TOPIC_PREFIX.length()))));
+        // ActiveMQ's prefixes override a capability or an annotation.
+        if (JmsDestination.ofQualifiedName(text) instanceof JmsDestination prefixed) {
+            JmsDestination named = JmsDestination.ofQueue(prefixed.name());
+            JmsDestination destination = named.isTemporary() ? named : prefixed;
+            checkLength(destination.routingKey());
+            return new Jms(destination);
         }
         if (!text.isEmpty() && !text.startsWith("/")) {
             return new Jms(
@@ -84,15 +89,38 @@ public sealed interface NodeAddress {
                         .formatted(text));
     }
 
-    private static boolean hasPrefix(String text, String prefix) {
-        return text.startsWith(prefix) && text.length() > prefix.length();
+    /// Like [#parse], but also accepts the forms that RabbitMQ 4 has deprecated.
+    static NodeAddress parseTerminus(String text, @Nullable JmsNodeType type)
+            throws ClientException {
+        if (text.equals("/queue")) {
+            return new DeprecatedRoute("", null);
+        }
+        String[] parts = text.split("/", 5);
+        if (parts.length == 3 && text.startsWith("/queue/") && !parts[2].isEmpty()) {
+            return new Jms(JmsDestination.ofQueue(unescape(parts[2])));
+        }
+        if (parts.length == 4 && text.startsWith("/amq/queue/")) {
+            return new Queue(unescape(parts[3]));
+        }
+        if (parts.length == 3 && text.startsWith("/topic/")) {
+            return new DeprecatedRoute("amq.topic", unescape(parts[2]));
+        }
+        if (parts.length <= 4 && text.startsWith("/exchange/")) {
+            return new DeprecatedRoute(
+                    unescape(parts[2]), parts.length == 4 ? unescape(parts[3]) : null);
+        }
+        return parse(text, type);
+    }
+
+    private static String unescape(String segment) throws Amqp10Exception {
+        return checkLength(segment.replace("%2F", "/"));
     }
 
     /// Returns the address for a JMS client. A name that begins with a prefix gets another one.
     static String formatJms(JmsDestination destination) {
         String name = destination.routingKey();
-        if (hasPrefix(name, QUEUE_PREFIX) || hasPrefix(name, TOPIC_PREFIX)) {
-            return (destination.isTopic() ? TOPIC_PREFIX : QUEUE_PREFIX) + name;
+        if (JmsDestination.ofQualifiedName(name) != null) {
+            return destination.qualifiedName();
         }
         return name;
     }

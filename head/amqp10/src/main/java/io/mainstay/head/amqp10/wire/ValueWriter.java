@@ -24,8 +24,13 @@ public final class ValueWriter {
     private final ProtonByteArrayBuffer buffer = new ProtonByteArrayBuffer(INITIAL_BYTES);
     private final EncoderState state = STATE.get();
 
+    /// A value that is written as it is.
+    public record Encoded(ByteBuffer bytes) {}
+
     public ValueWriter write(@Nullable Object value) {
-        if (value instanceof SaslPerformative) {
+        if (value instanceof Encoded encoded) {
+            append(encoded.bytes());
+        } else if (value instanceof SaslPerformative) {
             SASL_ENCODER.writeObject(buffer, SASL_ENCODER.newEncoderState(), value);
         } else if (value instanceof List<?> list) {
             // protonj2 1.5 cannot encode a list that contains a null, even within a map.

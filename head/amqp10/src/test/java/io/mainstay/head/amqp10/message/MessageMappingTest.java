@@ -11,6 +11,7 @@ import io.mainstay.head.amqp10.wire.ValueReader;
 import io.mainstay.head.amqp10.wire.ValueWriter;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.FieldValue;
@@ -133,7 +134,7 @@ class MessageMappingTest {
                                 false,
                                 0,
                                 new StoredMessage(stored.put(body).flip().asReadOnlyBuffer())),
-                        false,
+                        QueueView.Type.CLASSIC,
                         true);
         ByteBuf bytes = Unpooled.buffer();
         while (payload.remaining() > 0) {

@@ -24,7 +24,7 @@ class NodeAddressTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"orders", "queue://a", "topic://a", "topic://"})
+    @ValueSource(strings = {"orders", "queue://a", "topic://a", "temp-queue://a", "topic://"})
     void jmsNameSurvivesFormattingAndParsing(String name) throws Exception {
         for (JmsNodeType type : List.of(JmsNodeType.QUEUE, JmsNodeType.TOPIC)) {
             assertThat(NodeAddress.parse(NodeAddress.formatJms(type.destination(name)), type))
