@@ -23,7 +23,6 @@ import jakarta.jms.TransactionRolledBackException;
 
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQMapMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
@@ -52,8 +51,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-
-import javax.transaction.xa.XAResource;
 
 /// Runs ActiveMQ's client, single commands and rabbitmq-jms against a node in another process.
 class OpenWireTest extends ActiveMqClientCases {
@@ -152,14 +149,6 @@ class OpenWireTest extends ActiveMqClientCases {
         cron.setStringProperty("AMQ_SCHEDULED_CRON", "0 * * * *");
         assertThatThrownBy(() -> session.createProducer(queue).send(cron))
                 .hasMessageContaining("AMQ_SCHEDULED_CRON");
-        try (var xa = new ActiveMQXAConnectionFactory(url()).createXAConnection()) {
-            assertThatThrownBy(
-                            () ->
-                                    xa.createXASession()
-                                            .getXAResource()
-                                            .recover(XAResource.TMSTARTRSCAN))
-                    .hasMessageContaining("XA");
-        }
     }
 
     @Test

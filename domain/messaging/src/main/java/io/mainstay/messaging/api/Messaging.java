@@ -1,6 +1,7 @@
 package io.mainstay.messaging.api;
 
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.messaging.xa.XaResourceManager;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,11 @@ public interface Messaging {
     /// Returns the cluster's [FormatLevel].
     default int formatLevel() {
         return FormatLevel.NEWEST;
+    }
+
+    /// Returns `null` until the cluster has format level 6.
+    default @Nullable XaResourceManager xa() {
+        return null;
     }
 
     /// The client connections of this node.

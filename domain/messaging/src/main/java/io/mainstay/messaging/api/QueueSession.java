@@ -4,11 +4,13 @@ import io.mainstay.common.NumberedEnum;
 import io.mainstay.common.Result;
 import io.mainstay.common.codec.Encoded;
 import io.mainstay.common.codec.Tag;
+import io.mainstay.messaging.queue.command.CommitId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// One connection's access to queues. All calls and callbacks run on the connection's event loop.
 ///
@@ -256,7 +258,27 @@ public interface QueueSession extends AutoCloseable {
     }
 
     /// The publishes and settlements that a transaction buffers until it commits.
-    record Transaction(List<PendingPublish> publishes, List<PendingSettlement> settlements) {
+    ///
+    /// @param xaPart if set, [#commit] only prepares the transaction under this id. Its settlements
+    ///     must be [logged][PendingSettlement#isLogged], and their deliveries stay unacked
+    record Transaction(
+            List<PendingPublish> publishes,
+            List<PendingSettlement> settlements,
+            @Nullable CommitId xaPart) {
+        public Transaction(List<PendingPublish> publishes, List<PendingSettlement> settlements) {
+            this(publishes, settlements, null);
+        }
+
+        /// Returns the raft groups of its queues.
+        public List<Integer> groups() {
+            return Stream.concat(
+                            publishes.stream().flatMap(each -> each.targets.stream()),
+                            settlements.stream().map(PendingSettlement::queue))
+                    .map(QueueView::group)
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
 
         public record PendingPublish(OutgoingMessage message, List<QueueView> targets) {}
 
@@ -267,6 +289,11 @@ public interface QueueSession extends AutoCloseable {
                 @Nullable QueueConsumer consumer,
                 long sequence,
                 Settlement settlement) {
+            /// Whether the log entry of a commit has it. Other settlements follow the commit.
+            public boolean isLogged() {
+                return settlement == Settlement.ACK && queue.type() != QueueView.Type.STREAM;
+            }
+
             /// Whether the transaction fails if the client has lost the message. In AMQP 0-9-1 it does
             /// not. Below format level 6, a full queue aborts only such transactions.
             public boolean isAllOrNothing() {

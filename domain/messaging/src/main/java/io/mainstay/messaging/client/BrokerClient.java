@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.xa.XaResourceManager;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,7 @@ public final class BrokerClient {
     private volatile @Nullable ClientPublisher publisher;
     private @Nullable ChannelWindow window;
     private ClientTransaction.@Nullable Budget transactions;
+    private @Nullable ClientXaResource xa;
     private volatile boolean sendsOneLarge;
     private volatile boolean isSendBlocked;
     private final AtomicBoolean awaitsLargeSend = new AtomicBoolean();
@@ -188,6 +190,18 @@ public final class BrokerClient {
         ClientTransaction transaction = new ClientTransaction(this, transactions);
         transactions.open.add(transaction);
         return transaction;
+    }
+
+    public ClientXaResource xa() throws ClientException {
+        if (xa == null) {
+            if (!(messaging().xa() instanceof XaResourceManager manager)) {
+                throw new ClientException(
+                        Kind.UNSUPPORTED,
+                        "XA needs format level 6: upgrade all nodes and run 'mainstay cluster finalize'");
+            }
+            xa = new ClientXaResource(this, manager);
+        }
+        return xa;
     }
 
     /// Subscribes to a queue. The future completes before the first delivery.
@@ -445,6 +459,9 @@ public final class BrokerClient {
         replyKeys.forEach(replies()::remove);
         if (transactions != null) {
             List.copyOf(transactions.open).forEach(ClientTransaction::abandon);
+        }
+        if (xa != null) {
+            xa.close();
         }
         consumers.forEach(ClientConsumer::onConnectionClosed);
         consumers = List.of();

@@ -42,8 +42,7 @@ public final class ClientTransaction {
         }
     }
 
-    private record Settled(
-            ClientConsumer consumer, long tag, long sequence, Settlement settlement) {}
+    record Settled(ClientConsumer consumer, long tag, long sequence, Settlement settlement) {}
 
     private final BrokerClient client;
     private final Budget budget;
@@ -138,6 +137,29 @@ public final class ClientTransaction {
         if (ended) {
             return CompletableFuture.failedFuture(endedError());
         }
+        Transaction work = seal();
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        if (work.publishes().isEmpty() && work.settlements().isEmpty()) {
+            onCommitted(true, result);
+        } else {
+            committer.commit(work, success -> onCommitted(success, result));
+        }
+        return result;
+    }
+
+    /// Takes these settlements back.
+    void exclude(List<Settled> others) {
+        Set<Settled> excluded = new HashSet<>(settlements);
+        excluded.retainAll(new HashSet<>(others));
+        settlements.reversed().stream()
+                .filter(excluded::contains)
+                .forEach(each -> each.consumer.restore(each.tag, each.sequence));
+        settlements.removeAll(excluded);
+        budget.items -= excluded.size();
+    }
+
+    /// Ends the buffering, and returns the work.
+    Transaction seal() {
         ended = true;
         List<Transaction.PendingPublish> routed = new ArrayList<>();
         for (Admitted admitted : publishes) {
@@ -156,14 +178,18 @@ public final class ClientTransaction {
                                                 each.settlement))
                         .toList();
         client.flush();
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        if (routed.isEmpty() && settled.isEmpty()) {
-            onCommitted(true, result);
-        } else {
-            committer.commit(
-                    new Transaction(routed, settled), success -> onCommitted(success, result));
-        }
-        return result;
+        return new Transaction(routed, settled);
+    }
+
+    /// Frees a sealed transaction that has become a part of an XA branch, or has failed to. Its
+    /// deliveries are unacked again, and are returned.
+    List<Settled> releaseToBranch(boolean isStored) {
+        publishes.forEach(each -> PublishSpans.onCommitCompleted(each.span(), isStored));
+        List<Settled> deliveries = List.copyOf(settlements);
+        restoreDeliveries();
+        settlements.forEach(each -> each.consumer.requeueIfClosed());
+        release();
+        return deliveries;
     }
 
     private void onCommitted(boolean success, CompletableFuture<Void> result) {

@@ -5,6 +5,7 @@ import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /// Plugs messaging into the node. The topology (exchanges, queues and bindings) is stored in
@@ -76,6 +78,7 @@ public final class MessagingDomain implements Domain {
     private final MessagingService messaging;
     private final MessagingTotals totals;
     private final LazyWorker fanoutThread;
+    private final LazyWorker xaThread;
 
     private MessagingDomain(DomainContext context) {
         this.context = context;
@@ -88,6 +91,7 @@ public final class MessagingDomain implements Domain {
                         context.platform(),
                         Duration.ofMillis(context.settings().number(CONSUMER_TIMEOUT.key())),
                         context.services().find(MessageSpanFactory.class).orElse(null));
+        this.xaThread = new LazyWorker(context.platform().threads(), "queue-xa");
         this.fanoutThread = new LazyWorker(context.platform().threads(), "topic-fanout");
         this.totals = new MessagingTotals(messaging, context.platform().clock());
     }
@@ -209,6 +213,20 @@ public final class MessagingDomain implements Domain {
                         services.get(PlacementService.class)::ensureQueueGroups,
                         services.get(GroupDirectory.class)::leader));
         messaging.setFinalizedCheck(service::isFinalized);
+        IntPredicate reachable =
+                node ->
+                        services.find(ClusterManager.class)
+                                .filter(cluster -> cluster.isReachable(node))
+                                .isPresent();
+        services.find(Tables.class)
+                .ifPresent(
+                        tables ->
+                                messaging.startXa(
+                                        services.get(ServiceRuntime.class),
+                                        tables,
+                                        groups.nodeId(),
+                                        reachable,
+                                        xaThread));
         services.register(Messaging.class, messaging);
         services.register(
                 ScheduledMessages.class,
@@ -297,6 +315,7 @@ public final class MessagingDomain implements Domain {
     @Override
     public void close() {
         fanoutThread.close();
+        xaThread.close();
         messaging.close();
     }
 }

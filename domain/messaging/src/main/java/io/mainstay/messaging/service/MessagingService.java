@@ -2,6 +2,7 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.memory.PoolKind;
+import io.mainstay.common.table.Tables;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -28,6 +29,7 @@ import io.mainstay.messaging.api.ScheduledMessages;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.DelayStart;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -42,6 +44,7 @@ import io.mainstay.messaging.queue.state.QueueMemory;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.messaging.xa.XaResourceManager;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.WorkerPool;
 
@@ -59,6 +62,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -98,6 +102,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final QueueGroupRouter router;
     private final QueueTicker ticker;
     private volatile @Nullable Topology topology;
+    private volatile @Nullable XaResourceManager xa;
     private volatile BooleanSupplier finalized = () -> true;
     private volatile IntSupplier formatLevel = () -> FormatLevel.NEWEST;
 
@@ -184,7 +189,8 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         ticker,
                         readers,
                         () -> formatLevel.getAsInt(),
-                        () -> platform.random().nextLong());
+                        () -> platform.random().nextLong(),
+                        this::xa);
         ProposalBufferPool buffers = new ProposalBufferPool();
         UploadIdGenerator uploads = new UploadIdGenerator(platform.random().nextLong());
         RaftGroup meta = all.meta();
@@ -418,6 +424,29 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// Returns the access to raft groups that sessions use.
     QueueGroupAccess groupAccess() {
         return router;
+    }
+
+    void startXa(
+            ServiceRuntime runtime,
+            Tables tables,
+            int node,
+            IntPredicate reachable,
+            Executor thread) {
+        xa =
+                new XaResourceManager(
+                        tables, new LocalXaNode(node, reachable, router, platform), thread);
+        runtime.every(
+                XaResourceManager.SWEEP_INTERVAL,
+                () -> {
+                    if (xa() instanceof XaResourceManager manager) {
+                        manager.sweep();
+                    }
+                });
+    }
+
+    @Override
+    public @Nullable XaResourceManager xa() {
+        return formatLevel.getAsInt() >= CommitRole.LEVEL ? xa : null;
     }
 
     /// Returns the number of messages that wait for space in a queue, if this node leads it.

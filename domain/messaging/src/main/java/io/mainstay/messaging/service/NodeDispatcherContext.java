@@ -8,16 +8,19 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.topic.TopicStreamService;
+import io.mainstay.messaging.xa.XaResourceManager;
 import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,8 @@ record NodeDispatcherContext(
         QueueTicker ticker,
         WorkerPool readers,
         IntSupplier formatLevel,
-        LongSupplier random)
+        LongSupplier random,
+        Supplier<@Nullable XaResourceManager> xa)
         implements DispatcherContext {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDispatcherContext.class);
@@ -140,6 +144,15 @@ record NodeDispatcherContext(
     @Override
     public boolean isLost(int group) {
         return router.isLost(group);
+    }
+
+    @Override
+    public void findXaDecision(CommitId part, Consumer<Decision> done) {
+        if (xa.get() instanceof XaResourceManager manager) {
+            manager.findDecision(part, done);
+        } else {
+            done.accept(Decision.UNKNOWN);
+        }
     }
 
     @Override

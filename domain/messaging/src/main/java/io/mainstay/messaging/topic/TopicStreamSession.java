@@ -240,6 +240,10 @@ final class TopicStreamSession implements QueueSession {
             delegate.commit(transaction, done);
             return;
         }
+        if (transaction.xaPart() != null) {
+            done.accept(false);
+            return;
+        }
         List<Transaction.PendingPublish> nonTopic = new ArrayList<>();
         AtomicBoolean stored = new AtomicBoolean(true);
         List<Transaction.PendingSettlement> settlements = new ArrayList<>();

@@ -20,6 +20,8 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.Rollback;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
 import io.mainstay.head.openwire.wire.OpenWireRequest.SessionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Unsupported;
+import io.mainstay.head.openwire.wire.OpenWireRequest.Xa;
+import io.mainstay.head.openwire.wire.OpenWireRequest.XaRecover;
 import io.mainstay.messaging.api.JmsDestination;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
@@ -41,6 +43,7 @@ final class OpenWireCommandRouter {
     private final OpenWireResponder responder;
     private final TempDestinationAdvisor advisor;
     private final OpenWireTransactions transactions;
+    private final OpenWireXaHandler xa;
     private final OpenWireSendHandler sends;
     private final OpenWireConsumeHandler consumers;
     private final Set<Long> sessions = new HashSet<>();
@@ -52,6 +55,7 @@ final class OpenWireCommandRouter {
         this.responder = context.responder();
         this.advisor = new TempDestinationAdvisor(context);
         this.transactions = new OpenWireTransactions(context);
+        this.xa = new OpenWireXaHandler(context, transactions);
         this.sends = new OpenWireSendHandler(context, transactions);
         this.consumers = new OpenWireConsumeHandler(context, transactions, advisor);
         this.ticker =
@@ -82,6 +86,8 @@ final class OpenWireCommandRouter {
                 case RejectedSend send -> sends.reject(request, send);
                 case MessageAck ack -> consumers.acknowledge(request, ack);
                 case ConsumerInfo info -> consumers.add(request, info);
+                case Xa command -> xa.handle(request, command);
+                case XaRecover _ -> xa.recover(request);
                 case Commit(long id) ->
                         transactions.commit(request, id, consumers::sessionsWithConsumers);
                 default -> responder.respondAfter(request, apply(request.command()));

@@ -131,7 +131,12 @@ final class OpenWireConnection extends MessagingSocket {
             inactivityMs = Math.clamp(ms, MIN_INACTIVITY_MS, MAX_INACTIVITY_MS);
             startHeartbeats(inactivityMs / 3, 2 * inactivityMs + KEEP_ALIVE_DELAY_MS);
         }
-        write(responder.frame().brokerInfo(listener().nodeName()));
+        write(
+                responder
+                        .frame()
+                        .brokerInfo(
+                                listener().nodeName() + "-" + channel().id().asLongText(),
+                                listener().nodeName()));
     }
 
     private void connect(OpenWireRequest request, ConnectionInfo info) throws ClientException {

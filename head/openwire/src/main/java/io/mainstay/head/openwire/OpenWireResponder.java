@@ -7,11 +7,15 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.Command;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Commit;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConnectionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerControl;
+import io.mainstay.head.openwire.wire.OpenWireRequest.KeepAlive;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessageAck;
 import io.mainstay.head.openwire.wire.OpenWireRequest.MessagePull;
 import io.mainstay.head.openwire.wire.OpenWireRequest.RemoveConsumer;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Rollback;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Send;
+import io.mainstay.head.openwire.wire.OpenWireRequest.Xa;
+import io.mainstay.head.openwire.wire.OpenWireRequest.XaOperation;
+import io.mainstay.head.openwire.wire.OpenWireRequest.XaRecover;
 import io.mainstay.messaging.client.ClientException;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,7 @@ final class OpenWireResponder {
     private String jmsPackage = "javax.jms.";
     private boolean faultTolerant;
     private boolean restoring;
+    private boolean restoringXa;
     private boolean hasLoggedAsyncError;
 
     OpenWireResponder(MessagingSocket socket) {
@@ -47,10 +52,12 @@ final class OpenWireResponder {
     /// Follows the restore after a reconnect. Its end is not announced, and so is assumed at the
     /// first command that cannot precede a replayed transaction.
     void onCommand(Command command) {
+        restoringXa &= mayPrecedeXaReplay(command);
         switch (command) {
             case ConnectionInfo info -> {
                 faultTolerant = info.faultTolerant();
                 restoring = info.reconnect();
+                restoringXa = restoring;
             }
             case Commit _, Rollback _, ConsumerControl _, MessagePull _, RemoveConsumer _ ->
                     restoring = false;
@@ -58,6 +65,30 @@ final class OpenWireResponder {
             case MessageAck ack -> restoring &= ack.transaction() != OpenWireRequest.NO_TRANSACTION;
             default -> {}
         }
+    }
+
+    private static boolean mayPrecedeXaReplay(Command command) {
+        return switch (command) {
+            case Commit _,
+                    ConsumerControl _,
+                    MessagePull _,
+                    RemoveConsumer _,
+                    XaRecover _,
+                    KeepAlive _ ->
+                    false;
+            case Xa xa -> xa.operation() != XaOperation.COMMIT_ONE_PHASE;
+            default -> true;
+        };
+    }
+
+    /// Like [#isRestoring], but errs only towards true: a replayed XA branch may have committed.
+    boolean isRestoringXa() {
+        return restoringXa;
+    }
+
+    void onRestored() {
+        restoring = false;
+        restoringXa = false;
     }
 
     /// Whether the client reconnects, and resends the requests that got no response.
@@ -132,6 +163,10 @@ final class OpenWireResponder {
 
     /// Handles no further command, and closes the socket after a pause.
     void disconnectSoon() {
+        socket.await(pause(), _ -> socket.close());
+    }
+
+    CompletableFuture<Void> pause() {
         CompletableFuture<Void> paused = new CompletableFuture<>();
         var _ =
                 socket.channel()
@@ -140,7 +175,7 @@ final class OpenWireResponder {
                                 () -> paused.complete(null),
                                 DISCONNECT_DELAY_MS,
                                 TimeUnit.MILLISECONDS);
-        socket.await(paused, _ -> socket.close());
+        return paused;
     }
 
     private static boolean isTemporary(ClientException failure) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The open local transactions of a connection. Confined to the event loop.
+/// The open transactions of a connection. Confined to the event loop.
 ///
 /// Clients get no response to the sends and acks of a transaction, so a failure of one is kept and
 /// rolls the commit back.
@@ -38,6 +38,14 @@ final class OpenWireTransactions {
 
         void enlist(DispatchedMessages messages) {
             ackedFrom.add(messages);
+        }
+
+        @Nullable String rollbackReason() {
+            return rollbackReason;
+        }
+
+        void onFinished(long id, boolean committed) {
+            ackedFrom.forEach(messages -> messages.endTransaction(id, committed));
         }
     }
 
@@ -67,13 +75,16 @@ final class OpenWireTransactions {
         }
     }
 
+    /// Removes a transaction, which the caller finishes.
+    @Nullable OpenTransaction take(long id) {
+        return open.remove(id);
+    }
+
     /// Returns the transaction of a command from a producer or a consumer.
     OpenTransaction join(long id, OpenWireId member) throws ClientException {
         OpenTransaction transaction = open.get(id);
         if (transaction == null) {
-            throw id == OpenWireRequest.XA_TRANSACTION
-                    ? OpenWireRules.unsupported("XA")
-                    : OpenWireRules.invalid("Transaction %d has not been started".formatted(id));
+            throw OpenWireRules.invalid("Transaction %d has not been started".formatted(id));
         }
         transaction.session = member.session();
         return transaction;
@@ -112,7 +123,7 @@ final class OpenWireTransactions {
             return;
         }
         open.remove(id);
-        transaction.ackedFrom.forEach(messages -> messages.endTransaction(id, true));
+        transaction.onFinished(id, true);
         var _ =
                 transaction
                         .work
@@ -149,7 +160,7 @@ final class OpenWireTransactions {
         OpenTransaction transaction = open.remove(id);
         if (transaction != null) {
             transaction.work.rollback();
-            transaction.ackedFrom.forEach(messages -> messages.endTransaction(id, false));
+            transaction.onFinished(id, false);
         }
     }
 

@@ -5,6 +5,8 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// The role of one raft group in a two-phase commit.
@@ -15,6 +17,14 @@ import java.util.List;
 public record CommitRole(CommitId id, int decider, List<Integer> prepared) {
 
     public static final int LEVEL = FormatLevel.V0_4;
+
+    /// The decider of a part of an XA branch. No raft group has this id.
+    public static final int XA = Integer.MAX_VALUE;
+
+    /// Whether the acked messages stay with their consumers, which process them again after a rollback.
+    public static boolean keepsDeliveries(@Nullable CommitRole role) {
+        return role != null && role.decider == XA;
+    }
 
     public boolean isDecider() {
         return !prepared.isEmpty();

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.queue.command.CommitId;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.state.PreparedTransactions;
@@ -93,7 +94,9 @@ final class CommitRecovery {
         Consumer<Decision> apply =
                 decision -> {
                     if (decision == Decision.UNKNOWN) {
-                        continueAfter(0, attempt);
+                        continueAfter(
+                                decider == CommitRole.XA ? context.preparedTimeoutMs() : 0,
+                                attempt);
                     } else {
                         sender.resolve(
                                 id,
@@ -102,7 +105,9 @@ final class CommitRecovery {
                                 _ -> continueAfter(0, attempt));
                     }
                 };
-        if (context.isLost(decider)) {
+        if (decider == CommitRole.XA) {
+            context.findXaDecision(id, decision -> dispatcher.submit(() -> apply.accept(decision)));
+        } else if (context.isLost(decider)) {
             apply.accept(Decision.ABORTED);
         } else {
             sender.abortIfUndecided(id, decider, apply);

@@ -7,9 +7,11 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,11 @@ public interface DispatcherContext {
     /// Returns whether a group will never have a replica again.
     default boolean isLost(int group) {
         return false;
+    }
+
+    /// Gets the outcome of a part of an XA branch. `done` runs on any thread.
+    default void findXaDecision(CommitId part, Consumer<Decision> done) {
+        done.accept(Decision.UNKNOWN);
     }
 
     /// Returns how long a prepared transaction waits for its coordinator.

@@ -45,6 +45,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private final ConsumerSelector consumers = new ConsumerSelector();
     private final UnackedMessages unacked;
     private final DeliveryOwnership ownership;
+    final DeliveryLocks locks;
 
     /// The return counts of messages that were requeued under this leader.
     private final Map<Long, Integer> returnCounts = new HashMap<>();
@@ -76,6 +77,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         this.unacked = new UnackedMessages(dispatcher, this);
         this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
         this.annotations = new ConsumerAnnotations(dispatcher.memory(), this::displayName);
+        this.locks = new DeliveryLocks(this, unacked, ownership);
         this.gets = new PendingGets(dispatcher, this);
         this.subscriptions = new QueueSubscriptions(dispatcher, this, consumers, unacked);
         this.readAhead = new QueueReadAhead(dispatcher, this);
@@ -167,7 +169,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     /// See [ReadyMessages#takeDelivered].
     boolean takeDelivered(long sequence) {
-        return ready != null && ready.takeDelivered(sequence);
+        return locks.contains(sequence) || (ready != null && ready.takeDelivered(sequence));
     }
 
     DeadLetterPublisher deadLetters() {
@@ -281,8 +283,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void recordDelivery(DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
         counters.recordDelivery(owner, autoAck, wasDelivered);
         if (autoAck) {
-            counters.recordAck();
-            returnCounts.remove(sequence);
+            recordAck(sequence);
             remove(sequence);
         } else {
             unacked.add(sequence, owner);
@@ -388,12 +389,16 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     boolean takeForTransaction(DeliveryOwner owner, long sequence) {
-        if (!ownership.trySettle(owner, sequence, false)) {
+        if (locks.contains(sequence) || !ownership.trySettle(owner, sequence, false)) {
             return false;
         }
+        recordAck(sequence);
+        return true;
+    }
+
+    void recordAck(long sequence) {
         counters.recordAck();
         returnCounts.remove(sequence);
-        return true;
     }
 
     @Override
@@ -413,13 +418,13 @@ final class LeaderQueue extends AbstractLeaderQueue {
     @Override
     void settle(DeliveryOwner owner, long sequence, Settlement settlement) {
         boolean isUnseen = settlement == Settlement.RELEASE && !unacked.isRedelivered(sequence);
-        if (!ownership.trySettle(owner, sequence, settlement == Settlement.ACK)) {
+        if (!ownership.trySettle(owner, sequence, settlement == Settlement.ACK)
+                || locks.contains(sequence)) {
             return;
         }
         switch (settlement) {
             case ACK -> {
-                counters.recordAck();
-                returnCounts.remove(sequence);
+                recordAck(sequence);
                 remove(sequence);
             }
             case REQUEUE -> requeue(sequence, owner.hasOptions());
@@ -456,7 +461,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     ///
     /// @param alwaysCounted whether a classic queue counts the return too
     void requeue(long sequence, boolean alwaysCounted) {
-        if (isClosed()) {
+        if (isClosed() || locks.contains(sequence)) {
             return;
         }
         ReadyMessages messages = makeReady(sequence);

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.queue.command.CommitId;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.state.PreparedTransactions;
 
@@ -12,7 +13,7 @@ import java.util.Map;
 /// Keeps the messages that prepared transactions have acked away from consumers. Apply thread only.
 final class PreparedAcks {
 
-    /// A message that a transaction acks. It is neither ready nor unacked.
+    /// A message that a transaction acks. It is neither ready nor unacked, except in [DeliveryLocks].
     record AckedMessage(AbstractLeaderQueue queue, long sequence) {}
 
     private final QueueDispatcher dispatcher;
@@ -30,7 +31,11 @@ final class PreparedAcks {
         for (CommitId id : prepared.ids()) {
             for (Settle acks : prepared.acksOf(id)) {
                 if (dispatcher.queue(acks.queue()) instanceof LeaderQueue queue) {
-                    lock(id, take(queue, acks.ranges()));
+                    List<AckedMessage> taken = take(queue, acks.ranges());
+                    if (prepared.deciderOf(id) == CommitRole.XA) {
+                        taken.forEach(message -> queue.locks.lockOrphan(message.sequence));
+                    }
+                    lock(id, taken);
                 }
             }
         }
@@ -73,8 +78,10 @@ final class PreparedAcks {
 
     /// A commit has removed its messages from the queue, so only those of an abort are requeued.
     private void release(AckedMessage message) {
-        if (message.queue instanceof LeaderQueue queue && queue.contains(message.sequence)) {
-            queue.onTransactionFailed(message.sequence);
+        if (message.queue instanceof LeaderQueue queue && !queue.isClosed()) {
+            if (!queue.locks.unlock(message.sequence) && queue.contains(message.sequence)) {
+                queue.onTransactionFailed(message.sequence);
+            }
             dispatcher.markDirty(queue);
         }
     }

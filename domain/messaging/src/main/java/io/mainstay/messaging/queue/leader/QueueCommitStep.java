@@ -91,7 +91,7 @@ final class QueueCommitStep {
             }
             if (item.settlement() != Settlement.ACK || !queue.logsAcks()) {
                 deferred.add(item);
-            } else if (queue.takeForTransaction(ownerOf(item), item.sequence())) {
+            } else if (take(queue, item)) {
                 acked.add(new AckedMessage(queue, item.sequence()));
                 acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements())
                         .add(item.sequence());
@@ -106,7 +106,7 @@ final class QueueCommitStep {
             prefix.add(numbered);
         }
         long bytes = encodedBytes(messages, commands);
-        boolean isStrict = isStrict();
+        boolean isStrict = CommitRole.keepsDeliveries(role) || isStrict();
         long[] space = neededSpace();
         if (isStrict
                 || tracksGaps()
@@ -141,6 +141,12 @@ final class QueueCommitStep {
                             () -> done.accept(CommitResult.NOT_LEADER))
                     .start();
         }
+    }
+
+    private boolean take(AbstractLeaderQueue queue, PendingSettlement item) {
+        return CommitRole.keepsDeliveries(role) && queue instanceof LeaderQueue leader
+                ? leader.locks.lock(ownerOf(item), item.sequence())
+                : queue.takeForTransaction(ownerOf(item), item.sequence());
     }
 
     /// Whether the ack of a message that the client has lost aborts the transaction, as in JMS.

@@ -98,7 +98,9 @@ final class CommitSequencer {
     }
 
     private void complete(PendingCommit commit, CommitResult result) {
-        commit.step.settles().forEach(onSettled);
+        if (!CommitRole.keepsDeliveries(commit.step.role())) {
+            commit.step.settles().forEach(onSettled);
+        }
         commit.done.accept(result);
         PendingCommit next;
         synchronized (this) {

@@ -318,7 +318,9 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             Consumer<CommitResult> done) {
         if (remote == null && isSingleNode.getAsBoolean()) {
             List<PendingSettlement> unwrapped = unwrapConsumers(settles);
-            settles.forEach(this::onCommitted);
+            if (!CommitRole.keepsDeliveries(role)) {
+                settles.forEach(this::onCommitted);
+            }
             local.commit(messages, unwrapped, durability, role, done);
         } else {
             commits.add(new CommitSequencer.Step(messages, settles, durability, role), done);

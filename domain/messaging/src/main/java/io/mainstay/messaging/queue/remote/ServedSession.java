@@ -410,7 +410,11 @@ final class ServedSession {
             QueueConsumer owner = consumer == null ? null : consumer.consumer();
             // Skip settlements for a queue or consumer that no longer exists. On a JMS queue,
             // an ack without an owner aborts the transaction.
-            if (queue != null && (item.consumer() == 0 || owner != null || queue.isJms())) {
+            if (queue != null
+                    && (item.consumer() == 0
+                            || owner != null
+                            || queue.isJms()
+                            || CommitRole.keepsDeliveries(role))) {
                 settles.add(
                         new Transaction.PendingSettlement(
                                 queue, owner, item.sequence(), item.settlement()));

@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.session;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
@@ -42,6 +43,7 @@ final class MultiGroupCommit {
     private final AtomicBoolean failed = new AtomicBoolean();
 
     private final boolean isAllOrNothing;
+    private final @Nullable CommitId xaPart;
 
     static final class Step {
         final List<TargetedMessage> messages;
@@ -80,6 +82,7 @@ final class MultiGroupCommit {
         this.leaders = leaders;
         this.eventLoop = eventLoop;
         this.done = done;
+        this.xaPart = transaction.xaPart();
         this.isAllOrNothing =
                 transaction.settlements().stream()
                         .anyMatch(Transaction.PendingSettlement::isAllOrNothing);
@@ -117,7 +120,14 @@ final class MultiGroupCommit {
             eventLoop.accept(() -> done.accept(true));
             return;
         }
-        if (steps.size() == 1) {
+        if (xaPart instanceof CommitId part) {
+            steps.forEach(
+                    (group, step) -> {
+                        step.role = new CommitRole(part, CommitRole.XA, List.of());
+                        step.durability = CommitCommandSender.durabilityIn(group);
+                    });
+        }
+        if (steps.size() == 1 || xaPart != null) {
             run(steps, applied -> done.accept(applied && !failed.get()));
             return;
         }

@@ -298,7 +298,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
                                 each.targets()));
         new MultiGroupCommit(
                         group -> route(group).leader,
-                        new Transaction(publishes, transaction.settlements()),
+                        new Transaction(publishes, transaction.settlements(), transaction.xaPart()),
                         delayStartMs,
                         this::execute,
                         done)

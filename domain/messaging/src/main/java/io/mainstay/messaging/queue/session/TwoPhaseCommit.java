@@ -3,9 +3,7 @@ package io.mainstay.messaging.queue.session;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
-import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
@@ -79,17 +77,13 @@ final class TwoPhaseCommit {
                     step.role = new CommitRole(decider.id(), decider.decider(), List.of());
                     step.durability = CommitCommandSender.durabilityIn(group);
                     List<PendingSettlement> unlogged =
-                            step.settles.stream().filter(TwoPhaseCommit::isUnlogged).toList();
-                    if (step.settles.removeIf(TwoPhaseCommit::isUnlogged)) {
+                            step.settles.stream().filter(item -> !item.isLogged()).toList();
+                    if (step.settles.removeIf(item -> !item.isLogged())) {
                         following.put(
                                 group, new Step(List.of(), unlogged, Durability.LEADER_MEMORY));
                     }
                 });
         runSteps.accept(preparing, this::onPrepared);
-    }
-
-    private static boolean isUnlogged(PendingSettlement item) {
-        return item.settlement() != Settlement.ACK || item.queue().type() == QueueView.Type.STREAM;
     }
 
     private void onPrepared(boolean allPrepared) {

@@ -15,9 +15,11 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.delay.DelayClock;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -503,6 +505,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     @Override
     public long preparedTimeoutMs() {
         return workload.preparedTimeoutMs();
+    }
+
+    @Override
+    public void findXaDecision(CommitId part, Consumer<Decision> done) {
+        workload.transactionClients().xa.findDecision(part, done);
     }
 
     @Override

@@ -15,7 +15,9 @@ import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,7 @@ import java.util.random.RandomGenerator;
 /// is often full, and some coordinators stop in the middle of a commit. The invariants:
 ///
 /// - A transaction's message is in all its targets or in none, and in all if it succeeded.
+/// - An XA branch has the outcome that its transaction manager has decided.
 /// - Each input is acked by exactly one transaction whose message exists.
 /// - A delayed message to the same targets reaches each of them once.
 /// - The dead letter of a rejected publish reaches the full target once.
@@ -36,6 +39,10 @@ final class SimTransactionClients {
     int succeeded;
     int failed;
     int stopped;
+    SimTransactionManager xa;
+
+    /// Whether each XA branch has committed, by its message.
+    final Map<Long, Boolean> xaOutcomes = new TreeMap<>();
 
     private record Attempt(long output, List<Long> inputs) {}
 
@@ -68,6 +75,7 @@ final class SimTransactionClients {
     void start(List<SimRemoteNode> remoteNodes, RandomGenerator seeded) {
         nodes = remoteNodes;
         random = seeded;
+        xa = new SimTransactionManager(workload, nodes, random);
         later(1, () -> publish(nodes.getFirst().open()));
         targets.forEach(target -> consume(nodes.getLast().open(), target));
         for (int i = 0; i < WORKERS; i++) {
@@ -94,6 +102,10 @@ final class SimTransactionClients {
                     "not atomic: %s reached %d queues",
                     attempt,
                     copies);
+            require(
+                    xaOutcomes.getOrDefault(attempt.output, copies > 0) == (copies > 0),
+                    "not atomic: %s contradicts its transaction manager",
+                    attempt);
             for (long input : attempt.inputs) {
                 require(
                         copies == 0 || remaining.remove(input),
@@ -235,12 +247,26 @@ final class SimTransactionClients {
         private void commit() {
             SentMessage output = newMessage(targets, 0);
             attempts.add(new Attempt(output.id(), fetched));
+            Transaction work =
+                    new Transaction(List.of(new Transaction.PendingPublish(output, targets)), acks);
+            if (random.nextInt(3) == 0) {
+                pending++;
+                xa.run(
+                        session,
+                        work,
+                        committed -> {
+                            xaOutcomes.put(output.id(), committed);
+                            pending--;
+                            end();
+                        });
+                return;
+            }
             if (!workload.isHealed() && random.nextInt(5) == 0) {
                 tasksUntilStop = 1 + random.nextInt(10);
             }
             pending++;
             session.commit(
-                    new Transaction(List.of(new Transaction.PendingPublish(output, targets)), acks),
+                    work,
                     success -> {
                         tasksUntilStop = Long.MAX_VALUE;
                         pending--;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
 import io.mainstay.messaging.queue.command.QueueCommand.Decide;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.function.Supplier;
 
 /// Simulates transactions across raft groups; [SimTransactionClients] has the invariants.
@@ -47,13 +49,17 @@ class TwoPhaseCommitSimulationTest {
         /// A group applies its step at once.
         NOT_PREPARED,
         /// Only the leader remembers a rejected publish.
-        REJECTED_NOT_KEPT;
+        REJECTED_NOT_KEPT,
+        /// A group applies its part of an XA branch at once.
+        XA_NOT_PREPARED;
 
         boolean drops(QueueCommand command) {
             return switch (this) {
                 case DECISION_NOT_RECORDED -> command instanceof Decide;
                 case ABORT_NOT_CHECKED -> command instanceof AbortIfUndecided;
                 case REJECTED_NOT_KEPT -> command instanceof QueueCommand.KeepRejected;
+                case XA_NOT_PREPARED ->
+                        command instanceof Prepare prepare && prepare.decider() == CommitRole.XA;
                 case NOT_PREPARED -> command instanceof Prepare;
             };
         }
@@ -81,7 +87,7 @@ class TwoPhaseCommitSimulationTest {
     }
 
     private static void run(String test, int nodes, Supplier<FaultMix> faults) {
-        int[] totals = new int[3];
+        int[] totals = new int[4];
         ArrayDeque<SimTransactionClients> finished = new ArrayDeque<>();
         Runnable count =
                 () -> {
@@ -89,6 +95,7 @@ class TwoPhaseCommitSimulationTest {
                         totals[0] += clients.succeeded;
                         totals[1] += clients.failed;
                         totals[2] += clients.stopped;
+                        totals[3] += Collections.frequency(clients.xaOutcomes.values(), true);
                     }
                 };
         SimulationRunner.run(
@@ -104,7 +111,7 @@ class TwoPhaseCommitSimulationTest {
                     return workload;
                 });
         count.run();
-        System.out.println("succeeded, failed and stopped commits: " + Arrays.toString(totals));
+        System.out.println("succeeded, failed, stopped and XA commits: " + Arrays.toString(totals));
         assertThat(totals).doesNotContain(0);
     }
 }

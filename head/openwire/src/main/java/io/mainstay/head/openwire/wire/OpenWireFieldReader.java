@@ -1,9 +1,12 @@
 package io.mainstay.head.openwire.wire;
 
 import io.mainstay.messaging.api.JmsDestination;
+import io.mainstay.messaging.api.XaId;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /// Reads the fields of one frame. A string, an array or an object begins with a byte that says
 /// whether it is present, and an object goes on with its type code.
@@ -134,8 +137,18 @@ final class OpenWireFieldReader {
         }
     }
 
+    XaId xid() {
+        return XaId.of(
+                in.readInt(),
+                required(bytes(), "global transaction id"),
+                Objects.requireNonNullElse(bytes(), new byte[0]));
+    }
+
     long transaction() {
-        int type = objectType();
+        return transaction(objectType());
+    }
+
+    long transaction(int type) {
         return switch (type) {
             case 0 -> OpenWireRequest.NO_TRANSACTION;
             case OpenWireTypes.LOCAL_TRANSACTION_ID -> {
@@ -143,12 +156,7 @@ final class OpenWireFieldReader {
                 skipId(OpenWireTypes.CONNECTION_ID);
                 yield number & Long.MAX_VALUE;
             }
-            case OpenWireTypes.XA_TRANSACTION_ID -> {
-                in.skipBytes(Integer.BYTES); // format id
-                bytes(); // global id
-                bytes(); // branch qualifier
-                yield OpenWireRequest.XA_TRANSACTION;
-            }
+            case OpenWireTypes.XA_TRANSACTION_ID -> OpenWireRequest.transactionOf(xid());
             default -> throw unexpected(type);
         };
     }

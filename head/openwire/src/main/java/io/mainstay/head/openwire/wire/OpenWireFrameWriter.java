@@ -3,11 +3,14 @@ package io.mainstay.head.openwire.wire;
 import io.mainstay.head.openwire.wire.OpenWireRequest.ConsumerInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.DestinationInfo;
 import io.mainstay.messaging.api.JmsDestination;
+import io.mainstay.messaging.api.XaId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /// Encodes one command of the server as a frame. An absent field, `false` and 0 are all zero bytes.
@@ -37,10 +40,11 @@ public final class OpenWireFrameWriter {
         return finish();
     }
 
-    public ByteBuf brokerInfo(String name) {
+    /// @param id transaction managers join the branches of connections whose brokers have one id
+    public ByteBuf brokerInfo(String id, String name) {
         beginCommand(OpenWireTypes.BROKER_INFO);
         beginObject(OpenWireTypes.BROKER_ID);
-        writeString(name);
+        writeString(id);
         out.writeZero(2); // brokerURL, peerBrokerInfos
         writeString(name);
         out.writeZero(5 + Long.BYTES + 2); // five flags, connectionId, two strings
@@ -55,6 +59,24 @@ public final class OpenWireFrameWriter {
     public ByteBuf response(int requestId) {
         beginCommand(OpenWireTypes.RESPONSE);
         out.writeInt(requestId);
+        return finish();
+    }
+
+    public ByteBuf integerResponse(int requestId, int result) {
+        beginCommand(OpenWireTypes.INTEGER_RESPONSE);
+        out.writeInt(requestId).writeInt(result);
+        return finish();
+    }
+
+    public ByteBuf xidsResponse(int requestId, List<XaId> xids) {
+        beginCommand(OpenWireTypes.DATA_ARRAY_RESPONSE);
+        out.writeInt(requestId).writeBoolean(true).writeShort(xids.size());
+        for (XaId xid : xids) {
+            beginObject(OpenWireTypes.XA_TRANSACTION_ID);
+            out.writeInt(xid.format());
+            writeBytes(HexFormat.of().parseHex(xid.globalId()));
+            writeBytes(HexFormat.of().parseHex(xid.qualifier()));
+        }
         return finish();
     }
 

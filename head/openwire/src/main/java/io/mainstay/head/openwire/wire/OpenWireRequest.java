@@ -1,6 +1,7 @@
 package io.mainstay.head.openwire.wire;
 
 import io.mainstay.messaging.api.JmsDestination;
+import io.mainstay.messaging.api.XaId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +15,10 @@ public record OpenWireRequest(int id, boolean needsResponse, Command command) {
     /// The transaction of a command that is in none. Clients number theirs from 1.
     public static final long NO_TRANSACTION = -1;
 
-    /// Stands for every XA transaction.
-    public static final long XA_TRANSACTION = -2;
+    /// Returns the number that stands for an XA branch. It is below [#NO_TRANSACTION].
+    public static long transactionOf(XaId xid) {
+        return (xid.digestIn("") | Long.MIN_VALUE) & ~1L;
+    }
 
     public sealed interface Command {}
 
@@ -98,6 +101,20 @@ public record OpenWireRequest(int id, boolean needsResponse, Command command) {
     public record Commit(long transaction) implements Command {}
 
     public record Rollback(long transaction) implements Command {}
+
+    public record Xa(XaOperation operation, XaId xid) implements Command {}
+
+    public enum XaOperation {
+        START,
+        END,
+        PREPARE,
+        COMMIT_ONE_PHASE,
+        COMMIT_TWO_PHASE,
+        ROLLBACK,
+        FORGET
+    }
+
+    public record XaRecover() implements Command {}
 
     public record DestinationInfo(JmsDestination destination, boolean remove) implements Command {}
 

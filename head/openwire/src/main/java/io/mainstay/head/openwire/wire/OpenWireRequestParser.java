@@ -27,7 +27,11 @@ import io.mainstay.head.openwire.wire.OpenWireRequest.SessionInfo;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Shutdown;
 import io.mainstay.head.openwire.wire.OpenWireRequest.Unsupported;
 import io.mainstay.head.openwire.wire.OpenWireRequest.WireFormatInfo;
+import io.mainstay.head.openwire.wire.OpenWireRequest.Xa;
+import io.mainstay.head.openwire.wire.OpenWireRequest.XaOperation;
+import io.mainstay.head.openwire.wire.OpenWireRequest.XaRecover;
 import io.mainstay.messaging.api.JmsDestination;
+import io.mainstay.messaging.api.XaId;
 import io.mainstay.messaging.message.BodyType;
 import io.netty.buffer.ByteBuf;
 
@@ -40,8 +44,13 @@ import io.netty.buffer.ByteBuf;
 final class OpenWireRequestParser {
 
     private static final int BEGIN = 0;
+    private static final int PREPARE = 1;
     private static final int COMMIT_ONE_PHASE = 2;
+    private static final int COMMIT_TWO_PHASE = 3;
     private static final int ROLLBACK = 4;
+    private static final int RECOVER = 5;
+    private static final int FORGET = 6;
+    private static final int END = 7;
 
     /// The dispatch number by which a client says that it cannot tell what was delivered.
     private static final long LAST_DELIVERED_UNKNOWN = -2;
@@ -173,12 +182,34 @@ final class OpenWireRequestParser {
 
     private Command transactionInfo() {
         fields.skipId(OpenWireTypes.CONNECTION_ID);
-        long transaction = fields.transaction();
-        return switch (transaction < 0 ? -1 : in.readByte()) {
+        int idType = fields.objectType();
+        if (idType == OpenWireTypes.XA_TRANSACTION_ID) {
+            XaId xid = fields.xid();
+            return new Xa(xaOperation(in.readByte()), xid);
+        }
+        long transaction = fields.transaction(idType);
+        int operation = in.readByte();
+        if (operation == RECOVER) {
+            return new XaRecover();
+        }
+        return switch (transaction < 0 ? -1 : operation) {
             case BEGIN -> new Begin(transaction);
             case COMMIT_ONE_PHASE -> new Commit(transaction);
             case ROLLBACK -> new Rollback(transaction);
-            default -> new Unsupported("XA");
+            default -> new Unsupported("An XA operation without an xid");
+        };
+    }
+
+    private static XaOperation xaOperation(int code) {
+        return switch (code) {
+            case BEGIN -> XaOperation.START;
+            case END -> XaOperation.END;
+            case PREPARE -> XaOperation.PREPARE;
+            case COMMIT_ONE_PHASE -> XaOperation.COMMIT_ONE_PHASE;
+            case COMMIT_TWO_PHASE -> XaOperation.COMMIT_TWO_PHASE;
+            case ROLLBACK -> XaOperation.ROLLBACK;
+            case FORGET -> XaOperation.FORGET;
+            default -> throw new IllegalArgumentException("unexpected XA operation " + code);
         };
     }
 

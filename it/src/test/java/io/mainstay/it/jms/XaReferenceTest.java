@@ -1,0 +1,25 @@
+package io.mainstay.it.jms;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/// Proves that the shared cases describe ActiveMQ.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class XaReferenceTest extends XaCases {
+
+    @AutoClose private static EmbeddedActiveMq broker;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = new EmbeddedActiveMq(directory);
+    }
+
+    @Override
+    String url() {
+        return broker.url();
+    }
+}
