@@ -117,6 +117,44 @@ class OpenWireFailoverTest extends JmsTestBase {
         }
     }
 
+    @Test
+    void prefetchedMessagesAreNotOvertakenAfterTheLossOfANode(@TempDir Path home) throws Exception {
+        try (var cluster = TestCluster.processes(home, 3)) {
+            ports = cluster.nodes().stream().map(node -> node.port("openwire")).toList();
+            try {
+                expectOrderAcrossKill(cluster.nodes().getFirst());
+            } finally {
+                closeConnections();
+            }
+        }
+    }
+
+    /// Queues that AMQP declares spread over the raft groups, so that some keep their leader.
+    private void expectOrderAcrossKill(NodeProcess node) throws Exception {
+        List<MessageConsumer> consumers = new ArrayList<>();
+        Session session = session(Session.CLIENT_ACKNOWLEDGE);
+        var amqp = new com.rabbitmq.client.ConnectionFactory();
+        amqp.setHost("127.0.0.1");
+        amqp.setPort(node.port("amqp"));
+        try (var connection = amqp.newConnection()) {
+            for (int i = 0; i < 8; i++) {
+                String queue = "ordered-" + i;
+                connection.createChannel().queueDeclare(queue, true, false, false, null);
+                consumers.add(
+                        session.createConsumer(
+                                new ActiveMQQueue(queue + "?consumer.prefetchSize=10")));
+                send(session, new ActiveMQQueue(queue), numbers(30));
+            }
+        }
+        node.kill();
+        send(session, out, "reconnected");
+        for (MessageConsumer consumer : consumers) {
+            for (String text : numbers(30)) {
+                expect(consumer, text).acknowledge();
+            }
+        }
+    }
+
     private void awaitProgress() {
         int sentBefore = sent.get();
         int commitsBefore = commits.get();

@@ -60,6 +60,11 @@ public final class LocalQueueSession implements LeaderSession {
         return new LocalQueueSession(ingress, dispatcher, executor, true);
     }
 
+    /// See [SessionOutbox#probe].
+    public void setProbe(Consumer<Runnable> probe) {
+        outbox.probe = probe;
+    }
+
     @Override
     public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
         ConsumerHandle handle = new ConsumerHandle(dispatcher, queue, spec, listener, outbox, null);

@@ -51,6 +51,9 @@ final class QueueConsumerState extends DeliveryOwner {
     /// Whether a classic or quorum queue has this consumer.
     boolean subscribed;
 
+    /// The number of consumers that this one waits for; see [ConsumerHandover].
+    int predecessors;
+
     /// See [#onDeliveryLost].
     private final LongHashSet lostDeliveries = new LongHashSet();
 
@@ -118,11 +121,15 @@ final class QueueConsumerState extends DeliveryOwner {
 
     /// Reserves capacity for a delivery, if there is any.
     boolean tryAcquire(int bytes) {
-        return isWithinLimits() && (spec.window() == null || spec.window().tryAcquire(bytes));
+        return predecessors == 0
+                && isWithinLimits()
+                && (spec.window() == null || spec.window().tryAcquire(bytes));
     }
 
     boolean hasCapacity() {
-        return isWithinLimits() && (spec.window() == null || spec.window().hasCapacity());
+        return predecessors == 0
+                && isWithinLimits()
+                && (spec.window() == null || spec.window().hasCapacity());
     }
 
     private boolean isBelowPrefetch() {

@@ -21,6 +21,7 @@ final class QueueSubscriptions {
     private final ConsumerSelector consumers;
     private final UnackedMessages unacked;
     private final QueueAutoDeleter autoDeleter;
+    private final ConsumerHandover handover;
     private boolean hadConsumer;
 
     QueueSubscriptions(
@@ -32,6 +33,7 @@ final class QueueSubscriptions {
         this.queue = queue;
         this.consumers = consumers;
         this.unacked = unacked;
+        this.handover = new ConsumerHandover(queue, consumers);
         this.autoDeleter = new QueueAutoDeleter(dispatcher, queue);
     }
 
@@ -43,6 +45,7 @@ final class QueueSubscriptions {
         }
         Result.Rejected<?> rejected = checkExclusive(consumer.spec);
         if (rejected == null) {
+            handover.beforeAdding(consumer);
             consumers.add(consumer);
             onConsumerAdded(consumer);
         }
@@ -133,6 +136,7 @@ final class QueueSubscriptions {
             return false;
         }
         consumer.subscribed = false;
+        handover.onRemoved(consumer);
         if (queue.scanner() instanceof QueueScanner scanner) {
             scanner.onConsumerRemoved(consumer);
         }

@@ -2,12 +2,15 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.DeliveryListener;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /// Collects the deliveries and other events for one client connection's session during an iteration
 /// of the [QueueDispatcher], and passes them to the connection's event loop as one task. Apply
@@ -23,6 +26,9 @@ public final class SessionOutbox {
     private List<Runnable> events = new ArrayList<>();
     private Set<DeliveryListener> listeners = new LinkedHashSet<>();
     private volatile boolean closed;
+
+    /// Runs its argument, on any thread, if the node of a remote session is alive. `null` for a local one.
+    volatile @Nullable Consumer<Runnable> probe;
 
     /// The dispatcher's queues in which the session has consumers or unacked messages.
     final Set<AbstractLeaderQueue> queues = new LinkedHashSet<>();

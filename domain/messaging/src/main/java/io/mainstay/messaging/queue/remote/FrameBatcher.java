@@ -2,6 +2,8 @@ package io.mainstay.messaging.queue.remote;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /// Batches the frames for one node into RPC calls. At most two calls are in flight, so frames that
@@ -17,6 +19,7 @@ final class FrameBatcher {
 
     private final Transport transport;
     private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
+    private final List<Runnable> probes = new ArrayList<>();
     private long number;
     private int inFlight;
     private boolean closed;
@@ -39,20 +42,38 @@ final class FrameBatcher {
         }
     }
 
+    /// Runs `onResponse` if the next call succeeds, which may be an empty one.
+    synchronized void probe(Runnable onResponse) {
+        if (!closed) {
+            probes.add(onResponse);
+            drain();
+        }
+    }
+
     private synchronized void onCallCompleted() {
         inFlight--;
         drain();
     }
 
     private void drain() {
-        while (!closed && inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+        while (!closed && inFlight < MAX_IN_FLIGHT && !(waiting.isEmpty() && probes.isEmpty())) {
             call(nextBatch());
         }
     }
 
     private void call(ByteBuffer frames) {
         inFlight++;
-        transport.call(number++, frames).whenComplete((response, failure) -> onCallCompleted());
+        List<Runnable> carried = List.copyOf(probes);
+        probes.clear();
+        transport
+                .call(number++, frames)
+                .whenComplete(
+                        (response, failure) -> {
+                            onCallCompleted();
+                            if (failure == null) {
+                                carried.forEach(Runnable::run);
+                            }
+                        });
     }
 
     /// Sends an empty call if none is in flight.

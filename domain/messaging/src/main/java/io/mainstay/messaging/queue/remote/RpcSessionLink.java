@@ -166,6 +166,15 @@ public final class RpcSessionLink implements SessionLink {
         }
     }
 
+    @Override
+    public void probe(int node, Runnable onAlive) {
+        if (node == self) {
+            onAlive.run();
+        } else if (inbound.get(node) instanceof Conversation conversation) {
+            conversation.batcher.probe(onAlive);
+        }
+    }
+
     /// Runs on the link's event loop.
     private CompletionStage<ByteBuffer> onCall(int node, ByteBuffer request) {
         boolean isRequester = request.get() == 1;

@@ -65,6 +65,8 @@ final class ServedSession {
     /// The session that this one replaces, until the remote node has reported its state.
     private @Nullable ServedSession previous;
 
+    private volatile Consumer<Runnable> probe = Runnable::run;
+
     /// The responses that have not been flushed yet.
     private FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
 
@@ -93,10 +95,16 @@ final class ServedSession {
         return group;
     }
 
+    /// See [SessionLink#probe].
+    void setProbe(Consumer<Runnable> nodeProbe) {
+        probe = nodeProbe;
+    }
+
     private LocalQueueSession session() {
         LocalQueueSession known = session;
         if (known == null) {
             known = backend.openLocalSession(group, this::executeAndFlush);
+            known.setProbe(onAlive -> probe.accept(onAlive));
             session = known;
         }
         return known;
@@ -277,6 +285,8 @@ final class ServedSession {
     /// Stops deliveries while the remote node is unreachable. Its unacked messages are kept for a
     /// while.
     void pause() {
+        // The node may have restarted, and would then answer.
+        probe = _ -> {};
         consumers.values().forEach(consumer -> consumer.window().close());
     }
 

@@ -148,6 +148,7 @@ public final class ServedSessionManager {
                                 FrameSplitter.send(
                                         id, responses, frame -> link.sendResponse(node, frame)),
                         () -> nodeSessions.remove(id));
+        session.setProbe(onAlive -> link.probe(node, onAlive));
         if (backend.isLeader(open.group())) {
             nodeSessions.put(id, session);
         } else {

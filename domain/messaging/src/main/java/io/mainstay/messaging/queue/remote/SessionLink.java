@@ -12,4 +12,10 @@ public interface SessionLink {
 
     /// Sends a frame to the node's [RemoteSessionManager#onFrame].
     void sendResponse(int node, ByteBuffer frame);
+
+    /// Tests the connection on which the node sends its requests. `onAlive` runs on any thread, unless
+    /// the connection closes first.
+    default void probe(int node, Runnable onAlive) {
+        onAlive.run();
+    }
 }
