@@ -17,11 +17,11 @@ import jakarta.transaction.TransactionManager;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.h2.jdbcx.JdbcDataSource;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.PreparedStatement;
 
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 
 /// Moves messages from `in` to `out`, and inserts a row for each, in transactions of Narayana.
 ///
@@ -54,14 +54,16 @@ public final class NarayanaProcessor {
         XAConnection connection = broker.createXAConnection();
         connection.start();
         XASession session = connection.createXASession();
-        XAResource queues = crashing(session.getXAResource(), crash);
+        XAResource queues = new CrashingResource(session.getXAResource(), crash);
         MessageConsumer in = session.createConsumer(session.createQueue("in"));
         var out = session.createProducer(session.createQueue("out"));
-        var rows = database.getXAConnection();
-        PreparedStatement insert =
-                rows.getConnection().prepareStatement("insert into processed values (?)");
+
         TransactionManager manager = com.arjuna.ats.jta.TransactionManager.transactionManager();
         while (true) {
+            // H2's connections are unusable after some rollbacks.
+            var rows = database.getXAConnection();
+            PreparedStatement insert =
+                    rows.getConnection().prepareStatement("insert into processed values (?)");
             manager.begin();
             try {
                 if (manager.getTransaction().enlistResource(queues)
@@ -80,6 +82,7 @@ public final class NarayanaProcessor {
                     manager.rollback();
                 }
             }
+            rows.close();
         }
     }
 
@@ -115,26 +118,59 @@ public final class NarayanaProcessor {
         recovery.startRecoveryManagerThread();
     }
 
-    private static XAResource crashing(XAResource resource, Crash crash) {
-        return (XAResource)
-                Proxy.newProxyInstance(
-                        NarayanaProcessor.class.getClassLoader(),
-                        new Class<?>[] {XAResource.class},
-                        (_, method, arguments) -> {
-                            haltIf(
-                                    crash == Crash.BEFORE_COMMIT
-                                            && method.getName().equals("commit")
-                                            && !(boolean) arguments[1]);
-                            try {
-                                Object result = method.invoke(resource, arguments);
-                                haltIf(
-                                        crash == Crash.AFTER_PREPARE
-                                                && method.getName().equals("prepare"));
-                                return result;
-                            } catch (InvocationTargetException failure) {
-                                throw failure.getCause();
-                            }
-                        });
+    private record CrashingResource(XAResource resource, Crash crash) implements XAResource {
+        @Override
+        public int prepare(Xid xid) throws XAException {
+            int vote = resource.prepare(xid);
+            haltIf(crash == Crash.AFTER_PREPARE);
+            return vote;
+        }
+
+        @Override
+        public void commit(Xid xid, boolean onePhase) throws XAException {
+            haltIf(crash == Crash.BEFORE_COMMIT && !onePhase);
+            resource.commit(xid, onePhase);
+        }
+
+        @Override
+        public void start(Xid xid, int flags) throws XAException {
+            resource.start(xid, flags);
+        }
+
+        @Override
+        public void end(Xid xid, int flags) throws XAException {
+            resource.end(xid, flags);
+        }
+
+        @Override
+        public void rollback(Xid xid) throws XAException {
+            resource.rollback(xid);
+        }
+
+        @Override
+        public void forget(Xid xid) throws XAException {
+            resource.forget(xid);
+        }
+
+        @Override
+        public Xid[] recover(int flags) throws XAException {
+            return resource.recover(flags);
+        }
+
+        @Override
+        public int getTransactionTimeout() throws XAException {
+            return resource.getTransactionTimeout();
+        }
+
+        @Override
+        public boolean setTransactionTimeout(int seconds) throws XAException {
+            return resource.setTransactionTimeout(seconds);
+        }
+
+        @Override
+        public boolean isSameRM(XAResource other) throws XAException {
+            return resource.isSameRM(other);
+        }
     }
 
     private static void haltIf(boolean condition) {

@@ -44,7 +44,7 @@ final class DeliveryLocks {
                 ownership.trySettle(owner, sequence, false);
             }
             queue.recordAck(sequence);
-            queue.onTransactionCommitted(sequence);
+
         } else if (owner == null) {
             queue.requeue(sequence, true);
         }

@@ -79,7 +79,10 @@ final class PreparedAcks {
     /// A commit has removed its messages from the queue, so only those of an abort are requeued.
     private void release(AckedMessage message) {
         if (message.queue instanceof LeaderQueue queue && !queue.isClosed()) {
-            if (!queue.locks.unlock(message.sequence) && queue.contains(message.sequence)) {
+            boolean wasLocked = queue.locks.unlock(message.sequence);
+            if (!queue.contains(message.sequence)) {
+                queue.onTransactionCommitted(message.sequence);
+            } else if (!wasLocked) {
                 queue.onTransactionFailed(message.sequence);
             }
             dispatcher.markDirty(queue);
