@@ -68,6 +68,7 @@ class AdminApiResponsesTest {
                     "/messaging/connections",
                     "/messaging/channels",
                     "/messaging/jms/subscriptions",
+                    "/messaging/jms/xa",
                     "/messaging/consumers");
 
     private static ServerNode node;

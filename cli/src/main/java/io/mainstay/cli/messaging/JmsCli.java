@@ -8,11 +8,11 @@ import picocli.CommandLine.Option;
 /// `mainstay jms`
 @Command(
         name = "jms",
-        description = "Manages durable JMS subscriptions and scheduled messages.",
+        description = "Manages durable JMS subscriptions, scheduled messages and XA branches.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay jms subscription list"})
-@Subcommands({DurableSubscriptionCli.class, ScheduledMessageCli.class})
+@Subcommands({DurableSubscriptionCli.class, ScheduledMessageCli.class, XaBranchCli.class})
 public final class JmsCli {
 
     @Option(

@@ -51,7 +51,18 @@ public final class NarayanaProcessor {
                     database.getXAConnection().getXAResource());
         }
 
-        XAConnection connection = broker.createXAConnection();
+        while (true) {
+            // As in a container. After a failed `end`, ActiveMQ's session sends no more acks.
+            try (XAConnection connection = broker.createXAConnection()) {
+                process(connection, database, crash);
+            } catch (Exception failure) {
+                System.out.println("Transaction failed: " + failure);
+            }
+        }
+    }
+
+    private static void process(XAConnection connection, JdbcDataSource database, Crash crash)
+            throws Exception {
         connection.start();
         XASession session = connection.createXASession();
         XAResource queues = new CrashingResource(session.getXAResource(), crash);
@@ -76,13 +87,12 @@ public final class NarayanaProcessor {
                     out.send(session.createTextMessage(message.getText()));
                 }
                 manager.commit();
-            } catch (Exception failure) {
-                System.out.println("Transaction failed: " + failure);
+            } finally {
                 if (manager.getTransaction() != null) {
                     manager.rollback();
                 }
+                rows.close();
             }
-            rows.close();
         }
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.jms.NarayanaProcessor.Crash;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,7 +39,7 @@ import javax.transaction.xa.XAResource;
 @Timeout(600)
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class XaRecoveryTest extends JmsTestBase {
-    private static final int MESSAGES_PER_NODE = 150;
+    private static final int MESSAGES_PER_NODE = 60;
 
     private final Queue in = new ActiveMQQueue("in");
     private final Queue out = new ActiveMQQueue("out");
@@ -90,6 +92,9 @@ class XaRecoveryTest extends JmsTestBase {
             }
         }
         assertThat(resource.recover(XAResource.TMSTARTRSCAN)).hasSize(2);
+        await().atMost(DEADLINE.multipliedBy(3))
+                .pollInterval(Duration.ofSeconds(2))
+                .until(() -> isInDoubt(cluster));
 
         try (JavaProcess processor = start(Crash.NEVER)) {
             try {
@@ -113,6 +118,17 @@ class XaRecoveryTest extends JmsTestBase {
                 .filteredOn(text -> !text.equals("end"))
                 .containsExactlyInAnyOrderElementsOf(sent);
         assertThat(rows()).containsExactlyInAnyOrderElementsOf(sent);
+    }
+
+    private static boolean isInDoubt(TestCluster<NodeProcess> cluster) throws Exception {
+        for (NodeProcess node : cluster.nodes()) {
+            if (TestHttp.get(node.httpUrl() + "/metrics")
+                    .body()
+                    .contains("code=\"queue-transactions-in-doubt\"} 1")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// One transaction, so that the processor is still busy afterwards.

@@ -3,6 +3,7 @@ package io.mainstay.it.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.XAConnection;
@@ -16,8 +17,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 import javax.transaction.xa.XAException;
@@ -82,6 +87,26 @@ class XaTest extends XaCases {
             resource.commit(xid, true);
         }
         expectOnly(in);
+    }
+
+    @Test
+    void operatorCompletesPreparedBranches() throws Exception {
+        String url = node.httpUrl() + "/api/v1/messaging/jms/xa";
+        for (String method : List.of("POST", "DELETE")) {
+            String globalId =
+                    HexFormat.of().formatHex(prepareAndDisconnect(method).getGlobalTransactionId());
+            var branch =
+                    JsonMapper.shared()
+                            .readTree(TestHttp.get(url + "?name=" + globalId).body())
+                            .get("items")
+                            .get(0);
+            assertThat(branch.get("state").asString()).isEqualTo("prepared");
+            String branchUrl = url + "/" + branch.get("name").asString();
+            assertThat(TestHttp.call(method, branchUrl, "").status()).isEqualTo(200);
+            assertThat(TestHttp.call(method, branchUrl, "").status()).isEqualTo(404);
+        }
+        expectOnly(out, "POST");
+        expectOnly(in, "DELETE");
     }
 
     @Test

@@ -91,6 +91,7 @@ public record NodeHealth(
                     "consumer-lag-growing",
                     "nacos-bridge",
                     "queue-backlog-growing",
+                    "queue-transactions-in-doubt",
                     "transactions-parked",
                     "transactions-stuck");
 

@@ -237,6 +237,7 @@ public final class MessagingDomain implements Domain {
         services.register(TopicFanout.class, fanout);
         context.services().register(MessagingTotals.class, totals);
         Duration window = Duration.ofSeconds(context.settings().number(BacklogTrend.WINDOW.key()));
+        messaging.inDoubtCheck().register(services.get(HealthChecks.class));
         new QueueBacklogCheck(
                         messaging, groups, context.platform().clock(), new BacklogTrend<>(window))
                 .register(context.services().get(HealthChecks.class));

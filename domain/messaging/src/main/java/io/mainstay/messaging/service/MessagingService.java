@@ -426,6 +426,10 @@ public final class MessagingService implements Messaging, AutoCloseable {
         return router;
     }
 
+    InDoubtCheck inDoubtCheck() {
+        return new InDoubtCheck(hosted);
+    }
+
     void startXa(
             ServiceRuntime runtime,
             Tables tables,

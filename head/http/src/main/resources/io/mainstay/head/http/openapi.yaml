@@ -3193,6 +3193,69 @@ paths:
           description: The subscription has a consumer.
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/xa:
+    parameters:
+      - $ref: "#/components/parameters/Vhost"
+    get:
+      tags: [messaging]
+      operationId: xaBranches
+      summary: Lists unfinished XA branches. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/XaBranch" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/messaging/jms/xa/{name}:
+    parameters:
+      - { name: name, in: path, required: true, schema: { type: string } }
+      - $ref: "#/components/parameters/Vhost"
+    delete:
+      tags: [messaging]
+      operationId: rollBackXaBranch
+      summary: Rolls back an XA branch. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The state of the branch does not allow this.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      tags: [messaging]
+      operationId: commitXaBranch
+      summary: Commits a prepared XA branch. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409":
+          description: The state of the branch does not allow this.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/jms/scheduled:
     parameters:
       - $ref: "#/components/parameters/Vhost"
@@ -5539,6 +5602,16 @@ components:
         consumers: { type: integer }
         ready: { type: integer }
         unacked: { type: integer }
+    XaBranch:
+      description: An unfinished XA branch.
+      type: object
+      required: [name, xid, user, state, createdMs]
+      properties:
+        name: { type: string }
+        xid: { type: string, description: "The format id, and in hex the global id and the branch qualifier." }
+        user: { type: string }
+        state: { type: string, description: "`idle`, `prepared`, `committed`, `rolled-back` or `failed`." }
+        createdMs: { type: integer, description: "Unix time." }
     ScheduledMessage:
       description: A scheduled message. It has no exchange and routing key if it cannot be read.
       type: object

@@ -28,11 +28,15 @@ final class CommitRecovery {
     /// transaction as prepared elsewhere.
     private static final long FORGET_DELAY_MS = 300_000;
 
+    private static final long IN_DOUBT_MS = 60_000;
+
     private static final class Progress {
+        final long sinceMs;
         long dueMs;
         boolean isResolved;
 
-        Progress(long dueMs) {
+        Progress(long sinceMs, long dueMs) {
+            this.sinceMs = sinceMs;
             this.dueMs = dueMs;
         }
     }
@@ -44,6 +48,7 @@ final class CommitRecovery {
     private final CommitCommandSender sender;
     private final Map<CommitId, Progress> progress = new HashMap<>();
     private boolean isScheduled;
+    private volatile List<Integer> awaitedDeciders = List.of();
 
     CommitRecovery(QueueDispatcher dispatcher, int group, QueueMachine machine) {
         this.dispatcher = dispatcher;
@@ -72,6 +77,16 @@ final class CommitRecovery {
                 fetchDecision(id, prepared.deciderOf(id), attempt);
             }
         }
+        long cutoffMs = context.monotonicMs() - IN_DOUBT_MS;
+        awaitedDeciders =
+                prepared.ids().stream()
+                        .filter(
+                                id ->
+                                        progress.get(id) instanceof Progress seen
+                                                && seen.sinceMs < cutoffMs)
+                        .map(prepared::deciderOf)
+                        .distinct()
+                        .toList();
         committed.forEach(
                 (id, groups) -> {
                     if (beginIfDue(id, CHECK_INTERVAL_MS) instanceof Progress attempt) {
@@ -80,9 +95,14 @@ final class CommitRecovery {
                 });
     }
 
+    List<Integer> awaitedDeciders() {
+        return awaitedDeciders;
+    }
+
     private @Nullable Progress beginIfDue(CommitId id, long firstDelayMs) {
         long nowMs = context.monotonicMs();
-        Progress found = progress.computeIfAbsent(id, _ -> new Progress(nowMs + firstDelayMs));
+        Progress found =
+                progress.computeIfAbsent(id, _ -> new Progress(nowMs, nowMs + firstDelayMs));
         if (found.dueMs > nowMs) {
             return null;
         }
@@ -138,5 +158,6 @@ final class CommitRecovery {
     void onLeadershipLost() {
         isScheduled = false;
         progress.clear();
+        awaitedDeciders = List.of();
     }
 }

@@ -152,6 +152,11 @@ public final class QueueDispatcher {
         return preparedAcks;
     }
 
+    /// Returns the deciders of the transactions that have been prepared here for a minute. Any thread.
+    public List<Integer> awaitedDeciders() {
+        return commitRecovery.awaitedDeciders();
+    }
+
     /// See [QueueMachine#isForgotten].
     boolean isForgotten(long queue, PublishId id) {
         return machine.isForgotten(queue, id);

@@ -30,6 +30,7 @@ public final class MessagingRoutes {
         routes.addAll(new ConnectionCalls(rates).routes(support));
         routes.addAll(new MqttCalls(() -> context.get(MqttAdmin.class)).routes(support));
         routes.addAll(DurableSubscriptionCalls.routes(support));
+        routes.addAll(XaBranchCalls.routes(support));
         routes.addAll(
                 new ScheduledMessageCalls(() -> context.get(ScheduledMessages.class))
                         .routes(support));
