@@ -1,6 +1,7 @@
 package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
@@ -61,5 +62,17 @@ class ConsumerTimeoutTest {
         AmqpTestContext.send(channel, queue, "b");
         assertThat(inbox.nextText()).isEqualTo("b");
         assertThat(channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void lateAckOfAFetchedMessageClosesItsChannel(AmqpTestContext amqp) throws Exception {
+        Channel healthy = amqp.confirmChannel();
+        String queue = amqp.queue(healthy, Map.of("x-consumer-timeout", 200));
+        AmqpTestContext.sendConfirmed(healthy, queue, "m");
+        Channel slow = amqp.channel();
+        assertThat(slow.basicGet(queue, false)).isNotNull();
+        await().atMost(AmqpTestContext.TIMEOUT)
+                .until(() -> !slow.isOpen() && healthy.messageCount(queue) == 1);
+        assertThat(slow.getCloseReason()).hasMessageContaining("timed out");
     }
 }

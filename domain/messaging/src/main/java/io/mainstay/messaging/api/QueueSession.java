@@ -121,6 +121,16 @@ public interface QueueSession extends AutoCloseable {
         close(() -> {});
     }
 
+    /// Call before [#get]. Fetched messages are subject to their queue's consumer timeout.
+    default void setFetchTimeoutListener(FetchTimeoutListener listener) {}
+
+    /// Learns on the event loop that a fetched message is overdue. It stays unacked.
+    interface FetchTimeoutListener {
+        FetchTimeoutListener NONE = (_, _, _) -> {};
+
+        void onFetchTimeout(long queue, long sequence, long timeoutMs);
+    }
+
     /// Receives publish outcomes on the event loop.
     interface PublishListener {
         void onPublishOutcome(long sequence, PublishOutcome outcome);

@@ -1,5 +1,7 @@
 package io.mainstay.messaging.client;
 
+import io.mainstay.messaging.api.QueueView;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
@@ -190,6 +192,18 @@ public final class UnackedDeliveryTable {
         }
         first = 0;
         end = at;
+    }
+
+    /// Whether this message of a queue is here from a `basic.get`.
+    public boolean hasFetched(long queue, long sequence) {
+        for (int at = first; at < end; at++) {
+            if (sequences[at] == sequence
+                    && sources[at] instanceof QueueView source
+                    && source.id() == queue) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Set<Long> unackedSequences() {

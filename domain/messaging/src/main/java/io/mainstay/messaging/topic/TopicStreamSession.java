@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicRecordAccess;
@@ -325,5 +326,10 @@ final class TopicStreamSession implements QueueSession {
             end = Math.max(end, offsets.end());
         }
         return new QueueStats(ready, 0, bytes, 0, end, 0, 0, 0, 0, 0);
+    }
+
+    @Override
+    public void setFetchTimeoutListener(FetchTimeoutListener listener) {
+        delegate.setFetchTimeoutListener(listener);
     }
 }

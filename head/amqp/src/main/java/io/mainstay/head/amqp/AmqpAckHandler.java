@@ -239,6 +239,10 @@ final class AmqpAckHandler {
         unacked.set(table.count());
     }
 
+    boolean hasFetched(long queue, long sequence) {
+        return table.hasFetched(queue, sequence);
+    }
+
     long unackedCount() {
         return unacked.get();
     }

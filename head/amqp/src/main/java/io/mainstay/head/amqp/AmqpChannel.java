@@ -405,4 +405,21 @@ final class AmqpChannel {
                 ackHandler.ackedCount(),
                 consumeHandler.consumerInfos());
     }
+
+    void onFetchTimeout(long queue, long sequence, long timeoutMs) {
+        if (!isClosed() && ackHandler.hasFetched(queue, sequence)) {
+            onAckTimeout(timeoutMs);
+        }
+    }
+
+    void onAckTimeout(long timeoutMs) {
+        connection()
+                .fail(
+                        this,
+                        0,
+                        new AmqpException(
+                                ReplyCode.PRECONDITION_FAILED,
+                                "delivery acknowledgement on channel %s timed out. Timeout value used: %s ms. This timeout value can be configured, see consumers doc guide to learn more"
+                                        .formatted(number(), timeoutMs)));
+    }
 }

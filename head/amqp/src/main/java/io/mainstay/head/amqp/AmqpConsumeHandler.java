@@ -210,6 +210,9 @@ final class AmqpConsumeHandler {
                             .formatted(ackHandler.unackedCount()));
         }
         channel.pause();
+        channel.connection()
+                .session()
+                .setFetchTimeoutListener(channel.connection()::onFetchTimeout);
         requestGet(queue, get.noAck(), 0);
     }
 

@@ -2,7 +2,6 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
-import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.traffic.FlowKind;
 import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
@@ -215,14 +214,7 @@ final class ChannelConsumer implements DeliveryListener {
 
     @Override
     public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {
-        channel.connection()
-                .fail(
-                        channel,
-                        0,
-                        new AmqpException(
-                                ReplyCode.PRECONDITION_FAILED,
-                                "delivery acknowledgement on channel %s timed out. Timeout value used: %s ms. This timeout value can be configured, see consumers doc guide to learn more"
-                                        .formatted(channel.number(), timeoutMs)));
+        channel.onAckTimeout(timeoutMs);
     }
 
     /// Called when a transaction holds a settlement. Later ranges must not span that delivery.

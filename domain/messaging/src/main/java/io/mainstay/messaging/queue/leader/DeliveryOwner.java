@@ -14,7 +14,7 @@ abstract class DeliveryOwner {
 
     /// Called when a delivery has exceeded the consumer timeout. The message stays unacked; the
     /// notified listener requeues it.
-    abstract void onAckTimeout(long sequence, long timeoutMs);
+    abstract void onAckTimeout(long queue, long sequence, long timeoutMs);
 
     /// Returns whether settling a range covers this delivery, which it does not while the delivery
     /// is still in transit. Settling a single sequence needs no such check.

@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
@@ -80,4 +81,6 @@ public interface LeaderSession {
     /// @param done runs on any thread, once that is complete and the affected auto-delete queues
     ///     are deleted
     void close(Runnable done);
+
+    void setFetchTimeoutListener(FetchTimeoutListener listener);
 }

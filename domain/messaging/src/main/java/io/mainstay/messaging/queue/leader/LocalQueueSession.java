@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
@@ -288,5 +289,10 @@ public final class LocalQueueSession implements LeaderSession {
                     outbox.close();
                     countdown.countDown();
                 });
+    }
+
+    @Override
+    public void setFetchTimeoutListener(FetchTimeoutListener listener) {
+        getOwner.timeouts = listener;
     }
 }

@@ -225,7 +225,7 @@ final class QueueConsumerState extends DeliveryOwner {
     }
 
     @Override
-    void onAckTimeout(long sequence, long timeoutMs) {
+    void onAckTimeout(long queue, long sequence, long timeoutMs) {
         outbox.add(() -> listener.onAckTimeout(handle, sequence, timeoutMs));
     }
 }

@@ -152,7 +152,7 @@ final class UnackedMessages {
             DeliveryOwner owner = owners.get(sequence);
             deliveredAtMs.put(sequence, now);
             if (owner != null) {
-                owner.onAckTimeout(sequence, timeoutMs);
+                owner.onAckTimeout(queue.view.id(), sequence, timeoutMs);
                 dispatcher.markForFlush(owner.outbox);
             }
         }

@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
@@ -53,6 +54,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
     private final UnackedGets<InOrderUnacked> unackedGets;
     private final CommitSequencer commits;
+    private FetchTimeoutListener fetchTimeouts = FetchTimeoutListener.NONE;
 
     /// Whether the session is registered to report to the next leader.
     private boolean registered;
@@ -99,6 +101,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         RemoteQueueSession next = remote;
         if (next == null) {
             RemoteQueueSession created = new RemoteQueueSession(manager, group, executor);
+            created.setFetchTimeoutListener(fetchTimeouts);
             remote = created;
             next = created;
             unackedGets.forEach(
@@ -397,5 +400,11 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             manager.remove(group, this);
         }
         delegate().close(done);
+    }
+
+    @Override
+    public void setFetchTimeoutListener(FetchTimeoutListener listener) {
+        fetchTimeouts = listener;
+        local.setFetchTimeoutListener(listener);
     }
 }

@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
@@ -52,6 +53,8 @@ final class RemoteQueueSession
     private final UnackedGets<ClientUnacked> unackedGets;
     private final RemoteCommitSender commitSender;
     private final CommitSequencer commits;
+    private FetchTimeoutListener fetchTimeouts = FetchTimeoutListener.NONE;
+
     private final int group;
     private final Executor executor;
 
@@ -397,6 +400,9 @@ final class RemoteQueueSession
                     dispatch(number, consumer -> consumer.onOfferWithdrawn(offer));
             case SessionResponse.Drained(long number, long drain) ->
                     dispatch(number, consumer -> consumer.onDrained(drain));
+            case SessionResponse.TimedOut(long number, long sequence, long timeoutMs)
+                    when number < 0 ->
+                    fetchTimeouts.onFetchTimeout(-number, sequence, timeoutMs);
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->
                     dispatch(number, consumer -> consumer.onAckTimeout(sequence, timeoutMs));
             case SessionResponse.NotLeader _,
@@ -434,5 +440,10 @@ final class RemoteQueueSession
                         consumer.onCancelled(QueueRejections.notFound(consumer.queue()).message());
                     }
                 });
+    }
+
+    @Override
+    public void setFetchTimeoutListener(FetchTimeoutListener listener) {
+        fetchTimeouts = listener;
     }
 }

@@ -104,6 +104,10 @@ final class ServedSession {
         LocalQueueSession known = session;
         if (known == null) {
             known = backend.openLocalSession(group, this::executeAndFlush);
+            // The negated queue id is no consumer's number, so an older node ignores it.
+            known.setFetchTimeoutListener(
+                    (queue, sequence, timeoutMs) ->
+                            respond(new SessionResponse.TimedOut(-queue, sequence, timeoutMs)));
             known.setProbe(onAlive -> probe.accept(onAlive));
             session = known;
         }

@@ -9,6 +9,7 @@ import io.mainstay.messaging.api.MessagingError;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.FetchTimeoutListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyUpdate;
@@ -59,6 +60,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
     private final MemoryPool memory;
     private long inFlightBytes;
     private boolean closed;
+    private FetchTimeoutListener fetchTimeouts = FetchTimeoutListener.NONE;
 
     /// Creates a session of the broker itself, whose messages are counted where they come from.
     public RoutingQueueSession(QueueGroupAccess groups, Executor executor) {
@@ -94,6 +96,9 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         }
         GroupRoute created =
                 new GroupRoute(groups.ingress(group), groups.openLeaderSession(group, executor));
+        created.leader.setFetchTimeoutListener(
+                (queue, sequence, timeoutMs) ->
+                        fetchTimeouts.onFetchTimeout(queue, sequence, timeoutMs));
         routesByGroup.put(group, created);
         routes.add(created);
         return created;
@@ -333,5 +338,10 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         CompletionCountdown countdown = new CompletionCountdown(() -> execute(done));
         routes.forEach(route -> route.leader.close(countdown.addTask()));
         countdown.countDown();
+    }
+
+    @Override
+    public void setFetchTimeoutListener(FetchTimeoutListener listener) {
+        fetchTimeouts = listener;
     }
 }
