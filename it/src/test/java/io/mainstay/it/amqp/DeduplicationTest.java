@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -290,5 +291,36 @@ class DeduplicationTest {
 
     private static BasicProperties properties(Map<String, Object> headers) {
         return new BasicProperties.Builder().deliveryMode(2).headers(headers).build();
+    }
+
+    @Test
+    void headerIsUniqueAmongTheMessagesOfAQueue(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
+        String queue =
+                amqp.queue(channel, Map.of("x-message-deduplication", true, "x-max-length", 4));
+        publishWithHeader(channel, queue, "a", "first");
+        publishWithHeader(channel, queue, 7, "second");
+        AmqpTestContext.sendConfirmed(channel, queue, "plain", "plain");
+        publishWithHeader(channel, queue, 7L, "read from disk".repeat(100_000));
+        var unacked = channel.basicGet(queue, false);
+        assertThat(unacked.getBody()).asString().isEqualTo("first");
+        publishWithHeader(channel, queue, "a", "duplicate");
+        assertThat(AmqpTestContext.drain(channel, queue))
+                .containsExactly("second", "plain", "plain");
+        channel.basicAck(unacked.getEnvelope().getDeliveryTag(), false);
+        publishWithHeader(channel, queue, "a", "again");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("again");
+    }
+
+    private static void publishWithHeader(Channel channel, String queue, Object value, String body)
+            throws Exception {
+        channel.basicPublish(
+                "",
+                queue,
+                new BasicProperties.Builder()
+                        .headers(Map.of("x-deduplication-header", value))
+                        .build(),
+                body.getBytes(StandardCharsets.UTF_8));
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
     }
 }

@@ -46,6 +46,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private final UnackedMessages unacked;
     private final DeliveryOwnership ownership;
     final DeliveryLocks locks;
+    final @Nullable DuplicateFilter filter;
 
     /// The return counts of messages that were requeued under this leader.
     private final Map<Long, Integer> returnCounts = new HashMap<>();
@@ -77,6 +78,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         this.unacked = new UnackedMessages(dispatcher, this);
         this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
         this.annotations = new ConsumerAnnotations(dispatcher.memory(), this::displayName);
+        this.filter = DuplicateFilter.of(this, unacked);
         this.locks = new DeliveryLocks(this, unacked, ownership);
         this.gets = new PendingGets(dispatcher, this);
         this.subscriptions = new QueueSubscriptions(dispatcher, this, consumers, unacked);
@@ -199,9 +201,16 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    private void remove(long sequence) {
-        annotations.remove(sequence);
+    void remove(long sequence) {
+        forget(sequence);
         settlements.add(sequence);
+    }
+
+    private void forget(long sequence) {
+        annotations.remove(sequence);
+        if (filter != null) {
+            filter.onRemoved(sequence);
+        }
     }
 
     /// Returns `null` unless the message is unacked.
@@ -262,6 +271,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         ReadyMessages messages = ready;
         if (messages == null) {
             gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
+        } else if (filter != null && !filter.catchUp(messages)) {
+            return false;
         }
         boolean more = messages != null && deliveryLoop.deliver(messages);
         if (scanner() instanceof QueueScanner scanner) {
@@ -403,7 +414,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void onTransactionCommitted(long sequence) {
-        annotations.remove(sequence);
+        forget(sequence);
         if (!isClosed() && contains(sequence)) {
             remove(sequence);
             dispatcher.markDirty(this);
@@ -509,6 +520,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
         // Timers, readers and sessions may still reference this queue, so release its state.
         unacked.clear();
         annotations.clear();
+        if (filter != null) {
+            filter.close();
+        }
         unreadable.clear();
         readAhead.close();
         ready = null;
@@ -587,7 +601,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 unacked.size(),
                 current.bytes(),
                 consumers.size(),
-                duplicates(current),
+                duplicates(current) + (filter == null ? 0 : filter.dropped()),
                 head == ReadyMessages.NONE ? -1 : entry(head).timeMs());
     }
 }

@@ -27,7 +27,9 @@ final class QueueOverflow {
     /// @return whether more remain for the next iteration
     boolean dropHeads(ReadyMessages messages) {
         QueueSettings settings = queue.view.settings();
-        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || dispatcher.isRecovering()) {
+        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD
+                || dispatcher.isRecovering()
+                || (queue.filter != null && !queue.filter.isCurrent())) {
             return false;
         }
         int left = LeaderQueue.MAX_DROPS_PER_ITERATION;
