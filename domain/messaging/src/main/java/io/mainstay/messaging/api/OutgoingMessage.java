@@ -2,6 +2,7 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
+import io.mainstay.messaging.queue.ingress.ParkableMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,5 +47,10 @@ public interface OutgoingMessage {
     /// Whether a full queue keeps the message until it has space. A [#handoffId] implies that.
     default boolean parksIfFull() {
         return false;
+    }
+
+    /// Returns this message with [#parksIfFull] set.
+    default OutgoingMessage parkable() {
+        return new ParkableMessage(this);
     }
 }

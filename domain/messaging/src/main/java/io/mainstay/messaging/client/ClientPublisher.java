@@ -12,7 +12,6 @@ import io.mainstay.messaging.client.ClientErrors.Kind;
 import io.mainstay.messaging.fanout.TopicFanout;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.PublishId;
-import io.mainstay.messaging.queue.ingress.ParkableMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -183,9 +182,7 @@ public final class ClientPublisher {
             usesSession = true;
             client.session()
                     .publish(
-                            isFanOut(admitted, done != null)
-                                    ? new ParkableMessage(message)
-                                    : message,
+                            isFanOut(admitted, done != null) ? message.parkable() : message,
                             admitted.targets,
                             track(admitted, done),
                             0);

@@ -16,7 +16,6 @@ import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.service.MqttQueues;
 import io.mainstay.messaging.mqtt.state.MqttOutbox;
-import io.mainstay.messaging.queue.ingress.ParkableMessage;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -111,7 +110,7 @@ public final class LeaderQueueAccess implements MqttQueues {
         } else {
             ComposedMessage stored = MqttMessageMapper.toStored(message, clock.wallMs(), id);
             session.publish(
-                    parksIfFull ? new ParkableMessage(stored) : stored,
+                    parksIfFull ? stored.parkable() : stored,
                     targets,
                     (_, outcome) -> later.accept(outcome),
                     0);

@@ -196,7 +196,13 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                                 outcome == PublishOutcome.REJECTED
                                                         ? "a queue is full and rejected the message"
                                                         : "the queue did not confirm the message, so it may or may not be stored")));
-        session().publish(message, new ArrayList<>(targets), this::onPublished, number);
+        // A retry for one full queue would duplicate the message in the others.
+        session()
+                .publish(
+                        targets.size() > 1 ? message.parkable() : message,
+                        new ArrayList<>(targets),
+                        this::onPublished,
+                        number);
         session().flush();
     }
 
