@@ -396,4 +396,9 @@ final class AmqpOpenConnection {
     VhostView vhost() throws AmqpException {
         return client.vhost();
     }
+
+    void onFetchTimeout(long queue, long sequence, long timeoutMs) {
+        List.copyOf(listedChannels())
+                .forEach(channel -> channel.onFetchTimeout(queue, sequence, timeoutMs));
+    }
 }
