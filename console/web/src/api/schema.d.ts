@@ -1579,6 +1579,25 @@ export interface DurableSubscription {
   unacked: number;
 }
 /**
+ * An unfinished XA branch.
+ */
+export interface XaBranch {
+  name: string;
+  /**
+   * The format id, and in hex the global id and the branch qualifier.
+   */
+  xid: string;
+  user: string;
+  /**
+   * `idle`, `prepared`, `committed`, `rolled-back` or `failed`.
+   */
+  state: string;
+  /**
+   * Unix time.
+   */
+  createdMs: number;
+}
+/**
  * A scheduled message. It has no exchange and routing key if it cannot be read.
  */
 export interface ScheduledMessage {
