@@ -1,7 +1,5 @@
 package io.mainstay.common.selector;
 
-import com.rabbitmq.client.AMQP;
-
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;
