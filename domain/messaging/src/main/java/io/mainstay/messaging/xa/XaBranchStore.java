@@ -31,7 +31,7 @@ record XaBranchStore(Tables tables, Executor thread) {
                 onThread(found -> done.accept(found.map(Tables.Versioned::row))));
     }
 
-    /// Applies the change atomically, and passes on the new value.
+    /// Applies the change atomically. `done` receives the new value.
     void update(String name, Change change, Consumer<Result<XaBranch>> done) {
         attempt(name, change, MAX_ATTEMPTS, done);
     }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Keeps the outcome of XA branches, and passes it on to their raft groups. Any node can continue
+/// Keeps the outcome of XA branches, and applies it in their raft groups. Any node can continue
 /// any branch. Thread-safe; callbacks run on the manager's thread.
 ///
 /// A part is in its branch's row before any group prepares it, and a committed row stays until all
@@ -119,7 +119,7 @@ public final class XaResourceManager {
                 _ -> done.run());
     }
 
-    /// Like the next two methods, passes on the branch's new state, which may not be the requested
+    /// Like the next two methods, reports the branch's new state, which may not be the requested
     /// one. An unknown branch is rejected as `NOT_FOUND`.
     public void prepare(Caller caller, Consumer<Result<State>> done) {
         transition(
