@@ -212,6 +212,8 @@ class QueueMachineTest {
                     AbortIfUndecided _,
                     Resolve _,
                     ForgetDecision _,
+                    QueueCommand.KeepRejected _,
+                    QueueCommand.PurgeParked _,
                     QueueCommand.Guard _,
                     QueueCommand.BeginHandoff _,
                     QueueCommand.Handoff _ ->
