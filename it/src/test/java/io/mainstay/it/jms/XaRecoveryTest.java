@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.it.jms.NarayanaProcessor.Crash;
+import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -19,11 +20,13 @@ import jakarta.jms.XAConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -40,6 +43,7 @@ import javax.transaction.xa.XAResource;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class XaRecoveryTest extends JmsTestBase {
     private static final int MESSAGES_PER_NODE = 60;
+    private static final int RESETS = 30;
 
     private final Queue in = new ActiveMQQueue("in");
     private final Queue out = new ActiveMQQueue("out");
@@ -52,11 +56,42 @@ class XaRecoveryTest extends JmsTestBase {
         return new ActiveMQConnectionFactory(url);
     }
 
-    @Test
-    void everyMessageIsProcessedOnce() throws Exception {
+    @BeforeEach
+    void createTable() throws SQLException {
         try (var database = DriverManager.getConnection(databaseUrl())) {
             database.createStatement().execute("create table processed (text varchar)");
         }
+    }
+
+    @Test
+    void connectionResetsNeitherLoseNorDuplicate() throws Exception {
+        try (var node = NodeProcess.start(home.resolve("node"));
+                var proxy = FaultProxy.open(node.port("openwire"))) {
+            url = "tcp://127.0.0.1:" + node.port("openwire");
+            Session session = session();
+            try (JavaProcess _ =
+                    start(
+                            Crash.NEVER,
+                            "failover:(tcp://127.0.0.1:%d)?maxReconnectDelay=100"
+                                    .formatted(proxy.port()))) {
+                for (int i = 0; i < RESETS; i++) {
+                    sendMore(20);
+                    awaitOutput(session, sent.size() - 19);
+                    proxy.resetConnections();
+                }
+                awaitEnd(session);
+            } finally {
+                System.out.println(Files.readString(home.resolve(Crash.NEVER + ".log")));
+            }
+            assertProcessedOnce(session);
+            assertThat(home.resolve(Crash.NEVER + ".log"))
+                    .content()
+                    .doesNotContain("HeuristicMixedException");
+        }
+    }
+
+    @Test
+    void crashesNeitherLoseNorDuplicate() throws Exception {
         try (var cluster = TestCluster.processes(home, 3)) {
             url =
                     cluster.nodes().stream()
@@ -82,7 +117,7 @@ class XaRecoveryTest extends JmsTestBase {
                         .getXAResource();
         sendMore(2);
         for (Crash crash : List.of(Crash.AFTER_PREPARE, Crash.BEFORE_COMMIT)) {
-            try (JavaProcess processor = start(crash)) {
+            try (JavaProcess processor = start(crash, url)) {
                 await().atMost(DEADLINE)
                         .untilAsserted(
                                 () -> assertThat(processor.isAlive()).as(processor::log).isFalse());
@@ -96,7 +131,7 @@ class XaRecoveryTest extends JmsTestBase {
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() -> isInDoubt(cluster));
 
-        try (JavaProcess processor = start(Crash.NEVER)) {
+        try (JavaProcess processor = start(Crash.NEVER, url)) {
             try {
                 for (NodeProcess node : cluster.nodes()) {
                     awaitOutput(session, sent.size());
@@ -105,14 +140,22 @@ class XaRecoveryTest extends JmsTestBase {
                     node.kill();
                     node.restart();
                 }
-                awaitOutput(session, sent.size());
-                // The next transaction begins after the database has committed the last one.
-                send(session, in, "end");
-                awaitOutput(session, sent.size() + 1);
+                awaitEnd(session);
             } finally {
                 System.out.println(processor.log());
             }
         }
+        assertProcessedOnce(session);
+    }
+
+    private void awaitEnd(Session session) throws JMSException {
+        awaitOutput(session, sent.size());
+        // The next transaction begins after the database has committed the last one.
+        send(session, in, "end");
+        awaitOutput(session, sent.size() + 1);
+    }
+
+    private void assertProcessedOnce(Session session) throws Exception {
         assertThat(browse(session.createBrowser(in))).isEmpty();
         assertThat(browse(session.createBrowser(out)))
                 .filteredOn(text -> !text.equals("end"))
@@ -145,6 +188,7 @@ class XaRecoveryTest extends JmsTestBase {
 
     private void awaitOutput(Session session, int count) {
         await().atMost(DEADLINE.multipliedBy(2))
+                .pollInterval(Duration.ofMillis(10))
                 .until(() -> browse(session.createBrowser(out)).size() >= count);
     }
 
@@ -165,7 +209,7 @@ class XaRecoveryTest extends JmsTestBase {
         return "jdbc:h2:" + home.resolve("database") + ";WRITE_DELAY=0";
     }
 
-    private JavaProcess start(Crash crash) {
+    private JavaProcess start(Crash crash, String brokerUrl) {
         List<String> flags = new ArrayList<>(JavaProcess.quickStartFlags("128m"));
         flags.add("-Dcom.arjuna.ats.arjuna.objectstore.objectStoreDir=" + home.resolve("narayana"));
         flags.add("-DObjectStoreEnvironmentBean.objectStoreDir=" + home.resolve("narayana"));
@@ -176,7 +220,7 @@ class XaRecoveryTest extends JmsTestBase {
                         flags,
                         System.getProperty("java.class.path"),
                         NarayanaProcessor.class.getName(),
-                        List.of(url, databaseUrl(), crash.name()),
+                        List.of(brokerUrl, databaseUrl(), crash.name()),
                         home.resolve(crash + ".log")));
     }
 }

@@ -126,7 +126,7 @@ class XaTest extends XaCases {
                 .narrow(FailoverTransport.class)
                 .handleTransportFailure(new IOException("reconnect"));
 
-        assertFails(XAException.XAER_NOTA, () -> resource.commit(committed, false));
+        resource.commit(committed, false);
         resource.commit(prepared, false);
         assertFails(XAException.XAER_RMERR, () -> resource.prepare(ended));
         resource.rollback(ended);

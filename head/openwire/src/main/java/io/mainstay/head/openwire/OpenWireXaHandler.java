@@ -261,7 +261,9 @@ final class OpenWireXaHandler {
                 case ROLLED_BACK, FAILED ->
                         reject(request, onePhase ? XA_RBROLLBACK : XA_HEURRB, rolledBack(branch));
             }
-        } else if (result.isRejectedAs(Result.Kind.NOT_FOUND) && branch.isEmpty()) {
+        } else if (result.isRejectedAs(Result.Kind.NOT_FOUND)
+                && (branch.isEmpty() || (branch.maybeReplayed && !onePhase))) {
+            // A prepared branch that is gone after a replay has committed on the earlier socket.
             responder.succeed(request);
 
         } else {

@@ -89,6 +89,8 @@ final class OpenWireRequestParser {
             case OpenWireTypes.SESSION_INFO -> sessionInfo();
             case OpenWireTypes.CONSUMER_INFO -> consumerInfo();
             case OpenWireTypes.PRODUCER_INFO -> producerInfo();
+            // After its replay, a failover client sends one for each pending commit or rollback.
+            case OpenWireTypes.RESPONSE -> new KeepAlive();
             case OpenWireTypes.TRANSACTION_INFO -> transactionInfo();
             case OpenWireTypes.DESTINATION_INFO -> destinationInfo();
             case OpenWireTypes.REMOVE_SUBSCRIPTION_INFO -> removeSubscription();
