@@ -75,6 +75,42 @@ class XaTest extends XaCases {
     }
 
     @Test
+    void branchSendsToAStreamOfAKafkaTopic() throws Exception {
+        var amqp = new com.rabbitmq.client.ConnectionFactory();
+        amqp.setHost("127.0.0.1");
+        amqp.setPort(node.port("amqp"));
+        try (var connection = amqp.newConnection()) {
+            var channel = connection.createChannel();
+            channel.queueDeclare(
+                    "audit",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-queue-type", "stream", "x-topic", "audit"));
+            XASession session = xaSession();
+            var audit = session.createQueue("audit");
+            Xid dropped = inBranch(session, () -> send(session, audit, "dropped"));
+            Xid kept = inBranch(session, () -> send(session, audit, "kept"));
+            session.getXAResource().prepare(dropped);
+            session.getXAResource().prepare(kept);
+            assertThat(channel.messageCount("audit")).isZero();
+            session.getXAResource().rollback(dropped);
+            session.getXAResource().commit(kept, false);
+            // A deletion waits until the messages are in the topic.
+            channel.queueDelete("audit");
+            assertThat(
+                            channel.queueDeclare(
+                                            "audit",
+                                            true,
+                                            false,
+                                            false,
+                                            Map.of("x-queue-type", "stream", "x-topic", "audit"))
+                                    .getMessageCount())
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
     void resumedBranchReceivesMoreMessages() throws Exception {
         send(session(), in, "a", "b");
         XASession session = xaSession();

@@ -15,6 +15,8 @@ import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -311,6 +314,99 @@ class TopicsAsStreamsTest {
             producer.send(new ProducerRecord<>("payroll", "secret")).get();
 
             assertThat(events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("cancelled");
+        }
+    }
+
+    private static void publish(
+            Channel channel, String queue, String body, Map<String, Object> headers)
+            throws Exception {
+        channel.basicPublish(
+                "",
+                queue,
+                new BasicProperties.Builder().headers(headers).build(),
+                body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void failedCommitChangesNeitherTheTopicNorTheQueue() throws Exception {
+        try (Channel observer = stream("ledger", "ledger")) {
+            observer.queueDeclare(
+                    "credits",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+            assertThatThrownBy(() -> commit("x".repeat(2 << 20))).hasStackTraceContaining("406");
+            assertThat(observer.messageCount("credits")).isZero();
+            commit("first");
+            assertThat(observer.messageCount("ledger")).isEqualTo(1);
+            assertThatThrownBy(() -> commit("no space")).hasStackTraceContaining("406");
+            assertThat(observer.messageCount("ledger")).isEqualTo(1);
+        }
+    }
+
+    private static void commit(String body) throws Exception {
+        Channel channel = rabbit.createChannel();
+        channel.txSelect();
+        publish(channel, "ledger", body, Map.of());
+        publish(channel, "credits", body, Map.of());
+        channel.txCommit();
+        channel.close();
+    }
+
+    @Test
+    void numberedMessagesAreStoredOnceAndInOrderWithOthers() throws Exception {
+        try (Channel channel = stream("outbox", "outbox")) {
+            for (int i = 0; i < 300; i++) {
+                Map<String, Object> id =
+                        Map.of("x-deduplication-publisher", "shop", "x-deduplication-sequence", i);
+                publish(channel, "outbox", "" + 2 * i, Map.of());
+                publish(channel, "outbox", "" + (2 * i + 1), id);
+                publish(channel, "outbox", "" + (2 * i + 1), id);
+                if (i % 50 == 49) {
+                    channel.waitForConfirmsOrDie(TIMEOUT_SECONDS * 1000);
+                }
+            }
+            assertThat(channel.messageCount("outbox")).isEqualTo(600);
+            assertThat(
+                            records("outbox", 600).stream()
+                                    .map(each -> Integer.valueOf(each.value()))
+                                    .toList())
+                    .isSorted()
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void deadLetterThatTheTopicRejectsWaitsForOtherSettings() throws Exception {
+        try (Admin admin = Admin.create(KafkaClientsTest.client(node));
+                Channel channel = stream("expired", "expired")) {
+            channel.queueDeclare(
+                    "expiring",
+                    true,
+                    false,
+                    false,
+                    Map.of(
+                            "x-message-ttl",
+                            0,
+                            "x-dead-letter-exchange",
+                            "",
+                            "x-dead-letter-routing-key",
+                            "expired"));
+            publish(channel, "expiring", "x".repeat(2 << 20), Map.of());
+            publish(channel, "expiring", "small", Map.of());
+            BlockingQueue<Delivery> inbox = read(channel, "expired", "first");
+            assertThat(body(next(inbox))).isEqualTo("small");
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    new ConfigResource(ConfigResource.Type.TOPIC, "expired"),
+                                    List.of(
+                                            new AlterConfigOp(
+                                                    new ConfigEntry("max.message.bytes", "3000000"),
+                                                    AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            assertThat(next(inbox).getBody()).hasSize(2 << 20);
         }
     }
 

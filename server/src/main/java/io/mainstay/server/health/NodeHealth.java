@@ -92,6 +92,7 @@ public record NodeHealth(
                     "nacos-bridge",
                     "queue-backlog-growing",
                     "queue-transactions-in-doubt",
+                    "stream-topic-blocked",
                     "transactions-parked",
                     "transactions-stuck");
 

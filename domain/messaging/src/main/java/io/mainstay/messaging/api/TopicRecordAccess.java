@@ -47,6 +47,23 @@ public interface TopicRecordAccess {
             List<Entry> records,
             Consumer<QueueSession.PublishOutcome> done);
 
+    /// Like [#append], but confirms the records without storing them if the partition already has a batch of this producer with this epoch or a later one.
+    ///
+    /// @param producer at least 2^62, which no Kafka client gets
+    void appendOnce(
+            String topic,
+            int partition,
+            long producer,
+            short epoch,
+            List<Entry> records,
+            Consumer<QueueSession.PublishOutcome> done);
+
+    /// Returns `null` if the topic does not exist or streams may not use it.
+    @Nullable TopicSpec spec(String topic);
+
+    /// Returns the size of a batch with only this record.
+    int batchBytes(Entry record);
+
     /// Fetches offsets that include every record acknowledged before this call. Omits the
     /// partitions that do not exist or that streams may not use.
     ///
@@ -105,6 +122,11 @@ public interface TopicRecordAccess {
             return field == null ? 0 : field.length;
         }
     }
+
+    /// The properties of a topic that decide which records it accepts, and in which partition.
+    ///
+    /// @param id higher for a recreated topic
+    record TopicSpec(long id, int partitions, int maxBatchBytes, boolean requiresKeys) {}
 
     record Header(String name, byte @Nullable [] value) {}
 

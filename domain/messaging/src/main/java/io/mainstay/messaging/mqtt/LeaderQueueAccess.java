@@ -88,7 +88,7 @@ public final class LeaderQueueAccess implements MqttQueues {
                                 Collectors.mapping(QueueView::id, Collectors.toList())));
     }
 
-    /// A stream of a Kafka topic fails independently of its raft group and does not deduplicate, so it must not share the retries of other queues.
+    /// A stream of a Kafka topic fails independently of its raft group, so it must not share the retries of other queues.
     private static int backlogOf(QueueView queue) {
         return queue.topic() == null
                 ? queue.group()

@@ -130,7 +130,9 @@ public final class MessagingService implements Messaging, AutoCloseable {
         this.memory = new QueueMemory(platform.memory().pool(PoolKind.QUEUE_CACHE));
         this.topics =
                 new TopicStreamService(
-                        platform.clock(), platform.memory().pool(PoolKind.STREAM_CACHE));
+                        platform.clock(),
+                        platform.memory().pool(PoolKind.STREAM_CACHE),
+                        () -> formatLevel.getAsInt());
         this.consumerTimeoutMs = consumerTimeout.toMillis();
         this.router =
                 new QueueGroupRouter(

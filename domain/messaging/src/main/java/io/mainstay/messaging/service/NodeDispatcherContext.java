@@ -18,6 +18,7 @@ import io.mainstay.messaging.queue.ingress.CommitCommandSender.Decision;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.TopicWriter;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.xa.XaResourceManager;
@@ -59,6 +60,11 @@ record NodeDispatcherContext(
     @Override
     public DelayClock delayClock() {
         return router.delayClock();
+    }
+
+    @Override
+    public TopicWriter topicWriter() {
+        return topics.writer();
     }
 
     @Override

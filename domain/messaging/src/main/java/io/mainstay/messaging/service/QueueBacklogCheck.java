@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the growing queues among those that this node leads. Confined to the health thread.
+/// Finds the growing queues and blocked streams among those that this node leads. Confined to the health thread.
 record QueueBacklogCheck(
         MessagingService messaging, RaftGroups groups, Clock clock, BacklogTrend<Long> trend) {
 
@@ -27,6 +27,25 @@ record QueueBacklogCheck(
                 "Queues have a backlog that has grown and is not shrinking",
                 "Start or add consumers, or check why they do not acknowledge: 'mainstay queue show NAME'. Purge or delete a queue that is no longer read.",
                 this::growingQueues);
+        checks.addClusterCheck(
+                "stream-topic-blocked",
+                "Streams have messages that cannot be moved to their topic",
+                "Check the topic's partitions, ACLs, max.message.bytes and cleanup.policy: a compacted topic needs keys. Deleting the stream discards the messages.",
+                this::blockedStreams);
+    }
+
+    private List<String> blockedStreams() {
+        return messaging.topology().view().vhosts().stream()
+                .flatMap(vhost -> vhost.queues().stream())
+                .filter(queue -> queue.topic() != null && messaging.parkedCount(queue) > 0)
+                .map(
+                        queue ->
+                                "'%s' in vhost '%s' (%d messages)"
+                                        .formatted(
+                                                queue.name(),
+                                                queue.vhost(),
+                                                messaging.parkedCount(queue)))
+                .toList();
     }
 
     private List<String> growingQueues() {

@@ -3,6 +3,8 @@ package io.mainstay.messaging.topic;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.TopicSpec;
 import io.mainstay.messaging.topology.rules.ReplicaCountRules;
 import io.mainstay.messaging.topology.rules.TopicArgument;
 
@@ -41,6 +43,24 @@ record TopicBackedStream(QueueView stream, String topic, int partition) {
     /// See [TopicRecordAccess#ensureTopic].
     CompletableFuture<String> ensureTopic(TopicRecordAccess topics) {
         return topics.ensureTopic(topic, ReplicaCountRules.requestedFactor(stream));
+    }
+
+    /// Whether a topic with these properties stores the record.
+    boolean accepts(TopicRecordAccess topics, TopicSpec spec, Entry record) {
+        return partition < spec.partitions()
+                && (record.key() != null || !spec.requiresKeys())
+                && topics.batchBytes(record) <= spec.maxBatchBytes();
+    }
+
+    /// @param roundRobin selects the partition of a record without a key
+    int partitionOf(TopicRecordAccess topics, Entry record, int partitions, int roundRobin) {
+        if (partition != ALL_PARTITIONS) {
+            return partition;
+        }
+        byte[] key = record.key();
+        return key == null
+                ? Math.floorMod(roundRobin, partitions)
+                : topics.partitionOf(key, partitions);
     }
 
     String unavailableMessage() {

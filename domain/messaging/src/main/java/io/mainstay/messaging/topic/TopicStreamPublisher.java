@@ -6,6 +6,8 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 
+import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -32,6 +34,11 @@ final class TopicStreamPublisher {
 
     /// The messages that wait for their topic to be created, by topic.
     private final Map<String, List<PendingRecord>> awaitingTopic = new LinkedHashMap<>();
+
+    /// The number of messages without an outcome, by stream id.
+    private final Long2LongCounterMap pendingCounts = new Long2LongCounterMap(0);
+
+    private final Long2ObjectHashMap<Runnable> idleCallbacks = new Long2ObjectHashMap<>();
 
     private long pendingBytes;
     private int roundRobin;
@@ -60,6 +67,16 @@ final class TopicStreamPublisher {
         return pendingBytes;
     }
 
+    /// Runs the callback once all messages for the stream have an outcome. One call per stream at a time.
+    void whenIdle(long stream, Runnable callback) {
+        if (pendingCounts.containsKey(stream)) {
+            idleCallbacks.put(stream, callback);
+            flush();
+        } else {
+            callback.run();
+        }
+    }
+
     void publish(
             TopicBackedStream stream,
             OutgoingMessage message,
@@ -69,6 +86,7 @@ final class TopicStreamPublisher {
         Entry record = TopicRecordMapper.toRecord(message, nowMs);
         int bytes = estimateBytes(record);
         pendingBytes += bytes;
+        pendingCounts.incrementAndGet(stream.stream().id());
         PendingRecord pending = new PendingRecord(stream, record, listener, sequence, bytes);
         TopicRecordAccess access = topics.get();
         if (access == null) {
@@ -110,18 +128,11 @@ final class TopicStreamPublisher {
 
     private void add(TopicRecordAccess access, PendingRecord pending) {
         int partitions = access.partitionCount(pending.stream.topic());
-        byte[] key = pending.record.key();
-        int partition = pending.stream.partition();
-        if (partitions == 0 || partition >= partitions) {
+        if (partitions == 0 || pending.stream.partition() >= partitions) {
             runOnEventLoop(() -> complete(pending, PublishOutcome.REJECTED));
             return;
         }
-        if (partition == TopicBackedStream.ALL_PARTITIONS) {
-            partition =
-                    key == null
-                            ? Math.floorMod(roundRobin, partitions)
-                            : access.partitionOf(key, partitions);
-        }
+        int partition = pending.stream.partitionOf(access, pending.record, partitions, roundRobin);
         PartitionKey partitionKey = new PartitionKey(pending.stream.topic(), partition);
         Batch batch = openBatches.computeIfAbsent(partitionKey, absent -> new Batch());
         // Sizes are estimates, and later batches would overtake the retries of a rejected one.
@@ -173,6 +184,11 @@ final class TopicStreamPublisher {
 
     private void complete(PendingRecord pending, PublishOutcome outcome) {
         pendingBytes -= pending.bytes;
+        long stream = pending.stream.stream().id();
+        if (pendingCounts.decrementAndGet(stream) == 0
+                && idleCallbacks.remove(stream) instanceof Runnable callback) {
+            runOnEventLoop(callback);
+        }
         if (closed) {
             return;
         }

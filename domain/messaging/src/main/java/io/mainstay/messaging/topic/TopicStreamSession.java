@@ -35,6 +35,8 @@ final class TopicStreamSession implements QueueSession {
     /// Created on first use, because most connections never use a topic.
     private @Nullable TopicStreamPublisher publisher;
 
+    private @Nullable StagingPublisher staging;
+
     private final List<TopicStreamConsumer> consumers = new ArrayList<>();
 
     TopicStreamSession(QueueSession delegate, TopicStreamService streams, Executor executor) {
@@ -48,6 +50,15 @@ final class TopicStreamSession implements QueueSession {
         if (existing == null) {
             existing = new TopicStreamPublisher(streams::records, executor);
             publisher = existing;
+        }
+        return existing;
+    }
+
+    private StagingPublisher staging() {
+        StagingPublisher existing = staging;
+        if (existing == null) {
+            existing = new StagingPublisher(delegate, streams, publisher(), this::runOnEventLoop);
+            staging = existing;
         }
         return existing;
     }
@@ -87,8 +98,14 @@ final class TopicStreamSession implements QueueSession {
         if (!nonTopic.isEmpty()) {
             delegate.publish(message, nonTopic, joined, sequence);
         }
+        boolean hasId = message.handoffId() != null || message.publishId() != null;
         for (TopicBackedStream topic : topics) {
-            publisher().publish(topic, message, streams.nowMs(), joined, sequence);
+            if (hasId && streams.supportsStaging()
+                    || staging != null && staging.isStaging(topic.stream())) {
+                staging().publish(topic, message, joined, sequence);
+            } else {
+                publisher().publish(topic, message, streams.nowMs(), joined, sequence);
+            }
         }
     }
 
@@ -102,7 +119,9 @@ final class TopicStreamSession implements QueueSession {
 
     @Override
     public long pendingBytes() {
-        return delegate.pendingBytes() + (publisher == null ? 0 : publisher.pendingBytes());
+        return delegate.pendingBytes()
+                + (publisher == null ? 0 : publisher.pendingBytes())
+                + (staging == null ? 0 : staging.pendingBytes());
     }
 
     @Override
@@ -231,8 +250,6 @@ final class TopicStreamSession implements QueueSession {
                         .thenAccept(stats -> runOnEventLoop(() -> done.accept(stats)));
     }
 
-    /// Writes to topics first. If that fails, the messages that were to be settled are redelivered,
-    /// so nothing is lost.
     @Override
     public void commit(Transaction transaction, Consumer<Boolean> done) {
         if (transaction.publishes().stream().noneMatch(each -> hasTopicTarget(each.targets()))
@@ -241,12 +258,7 @@ final class TopicStreamSession implements QueueSession {
             delegate.commit(transaction, done);
             return;
         }
-        if (transaction.xaPart() != null) {
-            done.accept(false);
-            return;
-        }
-        List<Transaction.PendingPublish> nonTopic = new ArrayList<>();
-        AtomicBoolean stored = new AtomicBoolean(true);
+
         List<Transaction.PendingSettlement> settlements = new ArrayList<>();
         for (Transaction.PendingSettlement settled : transaction.settlements()) {
             if (settled.consumer() instanceof TopicStreamConsumer topicConsumer) {
@@ -255,6 +267,20 @@ final class TopicStreamSession implements QueueSession {
                 settlements.add(settled);
             }
         }
+        Transaction rest =
+                new Transaction(transaction.publishes(), settlements, transaction.xaPart());
+        if (streams.supportsStaging() && !rest.publishes().isEmpty()) {
+            staging().commit(rest, done);
+        } else {
+            commitTopicsFirst(rest, done);
+        }
+    }
+
+    /// Without staging, a failure between the two steps redelivers the messages that were to be settled.
+    private void commitTopicsFirst(Transaction transaction, Consumer<Boolean> done) {
+        List<Transaction.PendingSettlement> settlements = transaction.settlements();
+        List<Transaction.PendingPublish> nonTopic = new ArrayList<>();
+        AtomicBoolean stored = new AtomicBoolean(true);
         CompletionCountdown pending =
                 new CompletionCountdown(
                         () -> {
@@ -304,7 +330,11 @@ final class TopicStreamSession implements QueueSession {
         if (publisher != null) {
             publisher.close();
         }
-        delegate.close(done);
+        if (staging == null) {
+            delegate.close(done);
+        } else {
+            staging.close(() -> delegate.close(done));
+        }
     }
 
     private void runOnEventLoop(Runnable event) {

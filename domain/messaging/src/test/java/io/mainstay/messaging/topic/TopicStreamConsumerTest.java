@@ -224,6 +224,27 @@ class TopicStreamConsumerTest {
         }
 
         @Override
+        public void appendOnce(
+                String topic,
+                int partition,
+                long producer,
+                short epoch,
+                List<Entry> records,
+                Consumer<PublishOutcome> done) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public TopicSpec spec(String topic) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int batchBytes(Entry record) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public int partitionCount(String topic) {
             return 1;
         }

@@ -104,7 +104,7 @@ public interface TopicStore {
             boolean minInSync,
             Consumer<Result<AppendedBatch>> done);
 
-    /// Like [#append] with `minInSync`, but at any node. Only for batches without a producer id.
+    /// Like [#append] with `minInSync`, but at any node. Not for the batches of Kafka's producers.
     void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<Result<AppendedBatch>> done);
 

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Appends batches without a producer id at any node: through the local replica if that is a voter,
+/// Appends the node's own batches at any node: through the local replica if that is a voter,
 /// otherwise with a request to the leader's [ForwardedAppendHandler].
 ///
 /// A partition has either local appends or one request in flight, so its batches keep their order

@@ -108,7 +108,7 @@ final class PartitionAppender {
         }
     }
 
-    /// Appends a batch without a producer id through a local replica, which forwards it if it is not
+    /// Appends one of the node's own batches through a local replica, which forwards it if it is not
     /// the leader.
     void appendThrough(
             PartitionRaftGroup group,

@@ -11,6 +11,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -64,6 +65,21 @@ public final class RecordBatchCodec {
                         Compression.NONE,
                         records.stream().map(RecordBatchCodec::record).toArray(SimpleRecord[]::new))
                 .buffer();
+    }
+
+    /// Encodes the first batch of an idempotent producer's epoch.
+    static ByteBuffer encode(long producer, short epoch, List<Entry> records) {
+        return MemoryRecords.withIdempotentRecords(
+                        Compression.NONE,
+                        producer,
+                        epoch,
+                        0,
+                        records.stream().map(RecordBatchCodec::record).toArray(SimpleRecord[]::new))
+                .buffer();
+    }
+
+    static int batchBytes(Entry entry) {
+        return DefaultRecordBatch.sizeInBytes(List.of(record(entry)));
     }
 
     private static SimpleRecord record(Entry entry) {

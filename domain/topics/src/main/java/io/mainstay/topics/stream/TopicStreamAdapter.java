@@ -17,6 +17,7 @@ import io.mainstay.topics.api.TopicError;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.batch.BatchPolicy;
 import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
@@ -144,6 +145,47 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 partition,
                 RecordBatchCodec.encode(records),
                 outcome -> done.accept(outcome(outcome)));
+    }
+
+    @Override
+    public void appendOnce(
+            String topic,
+            int partition,
+            long producer,
+            short epoch,
+            List<Entry> records,
+            Consumer<PublishOutcome> done) {
+        TopicView view = open(topic, partition);
+        if (view == null) {
+            done.accept(PublishOutcome.REJECTED);
+            return;
+        }
+        topicStore.appendOrForward(
+                view,
+                partition,
+                RecordBatchCodec.encode(producer, epoch, records),
+                result ->
+                        done.accept(
+                                result instanceof Result.Rejected<AppendedBatch> rejected
+                                                && rejected.reason() == AppendError.PRODUCER_FENCED
+                                        ? PublishOutcome.CONFIRMED
+                                        : outcome(result)));
+    }
+
+    @Override
+    public @Nullable TopicSpec spec(String topic) {
+        TopicView view = open(topic, 0);
+        if (view == null) {
+            return null;
+        }
+        BatchPolicy policy = BatchPolicy.of(view);
+        return new TopicSpec(
+                view.number(), view.partitions(), policy.maxBatchBytes(), policy.requiresKeys());
+    }
+
+    @Override
+    public int batchBytes(Entry record) {
+        return RecordBatchCodec.batchBytes(record);
     }
 
     private static PublishOutcome outcome(Result<AppendedBatch> outcome) {

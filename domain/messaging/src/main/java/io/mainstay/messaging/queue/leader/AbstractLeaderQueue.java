@@ -39,6 +39,9 @@ abstract class AbstractLeaderQueue {
     }
 
     static AbstractLeaderQueue of(QueueDispatcher dispatcher, QueueView view) {
+        if (view.topic() != null) {
+            return new StagingStream(dispatcher, view);
+        }
         return view.type() == QueueView.Type.STREAM
                 ? new StreamQueue(dispatcher, view)
                 : new LeaderQueue(dispatcher, view);
@@ -132,6 +135,11 @@ abstract class AbstractLeaderQueue {
 
     /// Removes all ready messages and returns their count.
     abstract CountOutcome purge();
+
+    /// Runs the callback once the messages staged so far are in their topic, or cannot get there now.
+    void afterForwarding(Runnable callback) {
+        callback.run();
+    }
 
     /// Called when the queue's settings may have changed.
     void onSettingsChanged() {

@@ -40,6 +40,8 @@ public interface DispatcherContext {
 
     TopologyView topologyView();
 
+    TopicWriter topicWriter();
+
     /// Returns `null` if tracing is disabled.
     default @Nullable MessageSpanFactory tracer() {
         return null;

@@ -159,11 +159,7 @@ final class HandoffPublisher {
         return (sequence, outcome) ->
                 request.listener.onPublishOutcome(
                         sequence,
-                        outcome == PublishOutcome.REJECTED
-                                        && request.targets.stream()
-                                                .allMatch(queue -> queue.topic() == null)
-                                ? PublishOutcome.FAILED
-                                : outcome);
+                        outcome == PublishOutcome.REJECTED ? PublishOutcome.FAILED : outcome);
     }
 
     /// Discards the messages that wait. The next leader finds them in their sources.

@@ -171,7 +171,7 @@ public final class LocalQueueSession implements LeaderSession {
 
     @Override
     public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected<?>> failed) {
-        request(
+        requestAfterForwarding(
                 queue,
                 target -> {
                     target.markUsed();
@@ -179,6 +179,19 @@ public final class LocalQueueSession implements LeaderSession {
                     outbox.add(() -> done.accept(stats));
                 },
                 rejection -> onRejected(rejection, () -> done.accept(QueueStats.NONE), failed));
+    }
+
+    private void requestAfterForwarding(
+            QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected<?>> rejection) {
+        request(
+                queue,
+                target ->
+                        target.afterForwarding(
+                                () -> {
+                                    work.accept(target);
+                                    dispatcher.markForFlush(outbox);
+                                }),
+                rejection);
     }
 
     private static void onRejected(
@@ -193,7 +206,7 @@ public final class LocalQueueSession implements LeaderSession {
     @Override
     public void checkDelete(
             QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
-        request(
+        requestAfterForwarding(
                 queue,
                 target -> {
                     String problem = target.deleteBlocker(ifUnused, ifEmpty);

@@ -232,6 +232,11 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     @Override
+    public TopicWriter topicWriter() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public long randomId() {
         throw new UnsupportedOperationException();
     }

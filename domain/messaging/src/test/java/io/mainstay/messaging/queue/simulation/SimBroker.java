@@ -28,6 +28,7 @@ import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.TopicWriter;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
 import io.mainstay.messaging.queue.remote.RemoteDeliveryBudget;
 import io.mainstay.messaging.queue.remote.RemoteSessionManager;
@@ -38,6 +39,7 @@ import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.service.QueueDiffTracker;
+import io.mainstay.messaging.topic.TopicStreamService;
 
 import org.jspecify.annotations.Nullable;
 
@@ -510,6 +512,15 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     @Override
     public void findXaDecision(CommitId part, Consumer<Decision> done) {
         workload.transactionClients().xa.findDecision(part, done);
+    }
+
+    @Override
+    public TopicWriter topicWriter() {
+        TopicStreamService streams =
+                new TopicStreamService(
+                        host.platform().clock(), MemoryPool.withLimit(1), this::formatLevel);
+        streams.setRecordAccess(() -> workload.transactionClients().topic.access);
+        return streams.writer();
     }
 
     @Override

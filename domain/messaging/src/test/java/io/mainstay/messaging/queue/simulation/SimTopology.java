@@ -193,6 +193,14 @@ final class SimTopology {
         return Objects.requireNonNull(delayed.get(group));
     }
 
+    QueueView declareTopicStream(int group) {
+        String name = nameInGroup(group, "topic");
+        create(name, null, Map.of("x-queue-type", "stream", "x-topic", name));
+        view = machines.view();
+        kinds.put(machines.queue(name).id(), Kind.FAR);
+        return machines.queue(name);
+    }
+
     /// Binds queues to a group's delayed exchange, and returns the exchange's internal queue.
     QueueView bindDelayed(int group, String key, List<QueueView> queues) {
         queues.forEach(

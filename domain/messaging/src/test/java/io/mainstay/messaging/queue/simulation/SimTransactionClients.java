@@ -21,11 +21,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Clients whose transactions ack messages in two raft groups and publish to all three. One target
 /// is often full, and some coordinators stop in the middle of a commit. The invariants:
 ///
 /// - A transaction's message is in all its targets or in none, and in all if it succeeded.
+/// - The targets include a topic, through a stream with `x-topic`.
 /// - An XA branch has the outcome that its transaction manager has decided.
 /// - Each input is acked by exactly one transaction whose message exists.
 /// - A delayed message to the same targets reaches each of them once.
@@ -40,6 +42,7 @@ final class SimTransactionClients {
     int failed;
     int stopped;
     SimTransactionManager xa;
+    SimTopic topic;
 
     /// Whether each XA branch has committed, by its message.
     final Map<Long, Boolean> xaOutcomes = new TreeMap<>();
@@ -51,6 +54,11 @@ final class SimTransactionClients {
     private final List<QueueView> targets;
     private final QueueView delayQueue;
     private final QueueView rejecting;
+    private final QueueView stream;
+
+    /// The targets and the stream.
+    private final List<QueueView> withStream;
+
     private final List<Long> rejected = new ArrayList<>();
     private final List<Long> delayed = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
@@ -68,13 +76,16 @@ final class SimTransactionClients {
                         topology.queue(1, Kind.FAR),
                         topology.queue(2, Kind.SHORT),
                         topology.queue(3, Kind.FAR));
-        this.delayQueue = topology.bindDelayed(3, ROUTING_KEY, targets);
+        this.stream = topology.declareTopicStream(2);
+        this.withStream = Stream.concat(targets.stream(), Stream.of(stream)).toList();
+        this.delayQueue = topology.bindDelayed(3, ROUTING_KEY, withStream);
         this.rejecting = topology.declareRejecting(1, targets.get(1));
     }
 
     void start(List<SimRemoteNode> remoteNodes, RandomGenerator seeded) {
         nodes = remoteNodes;
         random = seeded;
+        topic = new SimTopic(workload, random);
         xa = new SimTransactionManager(workload, nodes, random);
         later(1, () -> publish(nodes.getFirst().open()));
         targets.forEach(target -> consume(nodes.getLast().open(), target));
@@ -106,6 +117,10 @@ final class SimTransactionClients {
                     xaOutcomes.getOrDefault(attempt.output, copies > 0) == (copies > 0),
                     "not atomic: %s contradicts its transaction manager",
                     attempt);
+            require(
+                    topic.contains(attempt.output) == (copies > 0),
+                    "not atomic: %s differs in the topic",
+                    attempt);
             for (long input : attempt.inputs) {
                 require(
                         copies == 0 || remaining.remove(input),
@@ -120,6 +135,8 @@ final class SimTransactionClients {
                                 workload.contents().contains(targets.get(1).id(), id),
                                 "rejected message %d has no dead letter",
                                 id));
+        delayed.forEach(
+                id -> require(topic.contains(id), "the topic missed delayed message %d", id));
         for (QueueView target : targets) {
             delayed.forEach(
                     id ->
@@ -248,7 +265,8 @@ final class SimTransactionClients {
             SentMessage output = newMessage(targets, 0);
             attempts.add(new Attempt(output.id(), fetched));
             Transaction work =
-                    new Transaction(List.of(new Transaction.PendingPublish(output, targets)), acks);
+                    new Transaction(
+                            List.of(new Transaction.PendingPublish(output, withStream)), acks);
             if (random.nextInt(3) == 0) {
                 pending++;
                 xa.run(

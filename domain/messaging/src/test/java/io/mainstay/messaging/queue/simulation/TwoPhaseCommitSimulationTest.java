@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.SimulationRunner;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.Prepare;
+import io.mainstay.messaging.queue.state.PublishReply;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -18,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// Simulates transactions across raft groups; [SimTransactionClients] has the invariants.
@@ -80,6 +85,46 @@ class TwoPhaseCommitSimulationTest {
         assertThat(failure)
                 .containsPattern(
                         "not atomic|did not take it|has no dead letter| twice, as number ");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void leaderThatIgnoresTheLoggedRoundIsDetected() {
+        // Each replica stores another producer id.
+        AtomicLong producers = new AtomicLong();
+        QueueBugInjector changed =
+                QueueBugInjector.commands(
+                        command ->
+                                command instanceof BeginHandoff begin
+                                                && begin.id().sequence() >= 1L << 48
+                                        ? new BeginHandoff(
+                                                begin.source(),
+                                                begin.key(),
+                                                begin.detail(),
+                                                new HandoffId(
+                                                        producers.incrementAndGet() << 16,
+                                                        begin.id().sequence()))
+                                        : command);
+        QueueBugInjector injector =
+                new QueueBugInjector() {
+                    @Override
+                    StateMachine<QueueCommand, PublishReply> machine(
+                            StateMachine<QueueCommand, PublishReply> original) {
+                        return changed.machine(original);
+                    }
+
+                    @Override
+                    boolean keepsReplicasIdentical() {
+                        return false;
+                    }
+                };
+        assertThat(
+                        SimulationRunner.firstFailure(
+                                20,
+                                3,
+                                TwoPhaseCommitSimulationTest::faults,
+                                () -> QueueWorkload.withTwoPhaseCommits(3, injector)))
+                .contains("the topic has message");
     }
 
     private static FaultMix faults() {
