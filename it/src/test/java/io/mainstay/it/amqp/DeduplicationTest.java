@@ -312,6 +312,25 @@ class DeduplicationTest {
         assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("again");
     }
 
+    @Test
+    void expiredOrRejectedMessageIsNoOriginal(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
+        String queue = amqp.queue(channel, Map.of("x-message-deduplication", true));
+        BasicProperties keyed = properties(Map.of("x-deduplication-header", "a"));
+        AmqpTestContext.sendConfirmed(channel, queue, "head");
+        channel.basicPublish("", queue, keyed.builder().expiration("0").build(), new byte[0]);
+        publishWithHeader(channel, queue, "a", "new");
+        channel.basicGet(queue, true);
+        try (Channel transacted = channel.getConnection().createChannel()) {
+            transacted.txSelect();
+            GetResponse fetched = transacted.basicGet(queue, false);
+            transacted.basicReject(fetched.getEnvelope().getDeliveryTag(), false);
+            transacted.basicPublish("", queue, keyed, fetched.getBody());
+            transacted.txCommit();
+        }
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("new");
+    }
+
     private static void publishWithHeader(Channel channel, String queue, Object value, String body)
             throws Exception {
         channel.basicPublish(

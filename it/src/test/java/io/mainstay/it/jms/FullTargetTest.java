@@ -3,9 +3,12 @@ package io.mainstay.it.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.AMQP.BasicProperties;
+
 import io.mainstay.testkit.NodeProcess;
 
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -67,7 +70,6 @@ class FullTargetTest extends JmsTestBase {
         List<Queue> full = new ArrayList<>();
         for (String consumer : List.of("a", "b")) {
             full.add(fill(session, "Consumer." + consumer + "." + topic.getTopicName(), Map.of()));
-            session.createConsumer(full.getLast()).close();
         }
         MessageConsumer subscriber = session.createConsumer(topic);
         send(session, topic, "1", "2");
@@ -113,11 +115,80 @@ class FullTargetTest extends JmsTestBase {
             var channel = connection.createChannel();
             channel.queueBind(name, "amq.topic", name);
             send(session, topic, numbers(3));
-            assertThat(channel.messageCount(name)).isOne();
+            assertThat(channel.messageCount(name)).isEqualTo(4);
             assertThat(channel.queuePurge(name).getMessageCount()).isEqualTo(4);
+            assertThat(channel.messageCount(name)).isZero();
         }
         send(session, topic, "later");
         expect(session.createConsumer(full), "later");
+    }
+
+    @Test
+    void getReturnsTheWaitingMessages() throws Exception {
+        Session session = session();
+        fill(session, name, Map.of());
+        Topic topic = session.createTopic(name);
+        session.createConsumer(topic);
+        try (var connection = amqp()) {
+            var channel = connection.createChannel();
+            channel.queueBind(name, "amq.topic", name);
+            send(session, topic, numbers(20));
+            int count = 0;
+            while (channel.basicGet(name, true) != null) {
+                count++;
+            }
+            assertThat(count).isEqualTo(21);
+        }
+    }
+
+    @Test
+    void transactionNeedsNoSpaceForWhatItAcksOrRepeats() throws Exception {
+        Queue full = fill(session(), name, Map.of());
+        try (var connection = amqp()) {
+            var channel = connection.createChannel();
+            channel.txSelect();
+            channel.basicAck(channel.basicGet(name, false).getEnvelope().getDeliveryTag(), false);
+            for (int attempt = 0; attempt < 2; attempt++) {
+                channel.basicPublish(
+                        "",
+                        name,
+                        new BasicProperties.Builder()
+                                .contentType("text/plain")
+                                .headers(
+                                        Map.of(
+                                                "x-deduplication-publisher",
+                                                "p",
+                                                "x-deduplication-sequence",
+                                                1))
+                                .build(),
+                        new byte[] {'a'});
+                channel.txCommit();
+            }
+        }
+        expect(session().createConsumer(full), "a");
+    }
+
+    @Test
+    void expiredMessageOfAnAmqpQueueReachesTheDeadLetterQueue() throws Exception {
+        try (var connection = amqp()) {
+            connection.createChannel().queueDeclare(name, true, false, false, null);
+        }
+        Session session = session();
+        session.createProducer(session.createQueue(name))
+                .send(session.createTextMessage("late"), DeliveryMode.PERSISTENT, 4, 1);
+        expect(session.createConsumer(session.createQueue("ActiveMQ.DLQ")), "late");
+    }
+
+    @Test
+    void numberedScheduledMessageReachesEachOfItsQueues() throws Exception {
+        Session session = session();
+        Message message = session.createTextMessage("both");
+        message.setLongProperty("AMQ_SCHEDULED_DELAY", 1);
+        message.setStringProperty("x-deduplication-publisher", name);
+        message.setLongProperty("x-deduplication-sequence", 1);
+        session.createProducer(session.createQueue(name + "a," + name + "b")).send(message);
+        expect(session.createConsumer(session.createQueue(name + "a")), "both");
+        expect(session.createConsumer(session.createQueue(name + "b")), "both");
     }
 
     /// Declares a queue for one message, and sends `first` to it.

@@ -1,6 +1,7 @@
 package io.mainstay.it.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -108,6 +109,24 @@ class XaTest extends XaCases {
                                     .getMessageCount())
                     .isEqualTo(1);
         }
+    }
+
+    @Test
+    void targetOfAPreparedBranchIsNotEmpty() throws Exception {
+        Xid xid = prepareAndDisconnect("a");
+        var amqp = new com.rabbitmq.client.ConnectionFactory();
+        amqp.setHost("127.0.0.1");
+        amqp.setPort(node.port("amqp"));
+        try (var connection = amqp.newConnection()) {
+            assertThatThrownBy(
+                            () ->
+                                    connection
+                                            .createChannel()
+                                            .queueDelete(out.getQueueName(), false, true))
+                    .hasStackTraceContaining("not empty");
+        }
+        xaSession().getXAResource().commit(xid, false);
+        expectOnly(out, "a");
     }
 
     @Test

@@ -15,8 +15,10 @@ import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -136,7 +138,7 @@ public final class ClientPublisher {
         MessageSpan span = spans == null ? null : spans.begin(message);
         try {
             List<QueueView> queues = targets == null ? route(message) : targets;
-            ComposedMessage valid = validate(message);
+            ComposedMessage valid = validate(message, queues);
             published.add(1);
             stats.recordReceived(message.exchange(), message.bodyBytes(), needsConfirm);
             client.transport.scheduleFlush();
@@ -147,11 +149,24 @@ public final class ClientPublisher {
         }
     }
 
-    private ComposedMessage validate(ComposedMessage message) throws ClientException {
+    private ComposedMessage validate(ComposedMessage message, List<QueueView> targets)
+            throws ClientException {
         MessageProperties properties = rules.resolveReplyTo(message.decodedProperties(), null);
         rules.checkUserId(properties);
         long ttlMs = message.ttlMs() < 0 ? rules.ttlMs(properties) : message.ttlMs();
         PublishId id = rules.checkHeaders(properties);
+        if (id != null
+                && targets.size() == 1
+                && targets.getFirst().equals(ScheduledDelivery.queue(client.vhost()))) {
+            // The messages for all destinations share this queue.
+            String scope =
+                    String.join("\0", id.publisher(), message.exchange(), message.routingKey());
+            id =
+                    new PublishId(
+                            UUID.nameUUIDFromBytes(scope.getBytes(StandardCharsets.UTF_8))
+                                    .toString(),
+                            id.sequence());
+        }
         if (id == null && ttlMs == message.ttlMs()) {
             return message;
         }

@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.api.VirtualTopics;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 
 import org.jspecify.annotations.Nullable;
@@ -275,9 +276,10 @@ public final class MessagingClient<E extends Exception> {
 
     private void change(
             TopologyChange change, int attemptsLeft, Consumer<Result<TopologyUpdate>> done) {
-        services.messaging()
-                .topology()
-                .change(change)
+        VirtualTopics.change(
+                        services.messaging().topology(),
+                        change,
+                        bind -> new TopologyAuthorizer<>(this).mayBind(bind))
                 .whenComplete(
                         (outcome, error) ->
                                 runOnEventLoop(

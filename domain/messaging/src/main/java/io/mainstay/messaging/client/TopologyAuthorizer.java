@@ -59,6 +59,20 @@ public final class TopologyAuthorizer<E extends Exception> {
         return effective;
     }
 
+    /// Whether the user has the permissions for a binding, whose queue need not exist yet.
+    boolean mayBind(Bind bind) {
+        try {
+            checkBindPermissions(bind.source(), bind.destination(), false);
+            permissions.checkTopic(
+                    Operation.READ,
+                    client.requireExchange(client.vhost(), bind.source()),
+                    bind.routingKey());
+            return true;
+        } catch (Exception refused) {
+            return false;
+        }
+    }
+
     private VhostView ownVhost(String name) throws E {
         Check.that(name.equals(client.identity().vhost()), "change names another vhost: %s", name);
         return client.vhost();

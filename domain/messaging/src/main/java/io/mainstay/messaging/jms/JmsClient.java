@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.api.VirtualTopics;
 import io.mainstay.messaging.client.BrokerClient;
 import io.mainstay.messaging.client.ClientErrors;
 import io.mainstay.messaging.client.ClientException;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The destinations and subscriptions of one JMS connection.
@@ -28,9 +28,6 @@ import java.util.regex.Pattern;
 /// Confined to the connection's event loop, on which the futures complete. They fail with a
 /// [ClientException]. Every operation checks permissions and is safe to repeat.
 public final class JmsClient {
-
-    private static final Pattern VIRTUAL_TOPIC_QUEUE =
-            Pattern.compile("Consumer\\.[^.]+\\.(VirtualTopic\\..+)");
 
     /// Queues that are never created on demand.
     private static final Pattern RESERVED_QUEUE =
@@ -124,17 +121,16 @@ public final class JmsClient {
     }
 
     public static boolean isVirtualTopicQueue(String name) {
-        return VIRTUAL_TOPIC_QUEUE.matcher(name).matches();
+        return VirtualTopics.topicOf(name) != null;
     }
 
     private CompletableFuture<QueueView> bindVirtualTopic(QueueView queue) {
-        Matcher virtual = VIRTUAL_TOPIC_QUEUE.matcher(queue.name());
+
         VhostView vhost = client.messaging().topology().view().vhost(queue.vhost());
-        return virtual.matches() && vhost != null && vhost.bindingsTo(queue.name(), false).isEmpty()
-                ? bind(
-                        queue,
-                        new JmsDestination(JmsDestination.Kind.TOPIC, virtual.group(1)),
-                        FieldTable.EMPTY)
+        return VirtualTopics.topicOf(queue.name()) instanceof JmsDestination topic
+                        && vhost != null
+                        && vhost.bindingsTo(queue.name(), false).isEmpty()
+                ? bind(queue, topic, FieldTable.EMPTY)
                 : CompletableFuture.completedFuture(queue);
     }
 
@@ -284,6 +280,10 @@ public final class JmsClient {
     /// Whether a queue's messages may be settled with [Settlement#REJECT_JMS].
     public boolean mayUseDeadLetterQueue(QueueView queue) {
         return queues.mayUseDeadLetterQueue(queue);
+    }
+
+    public boolean hasDeadLetterQueue() {
+        return queues.hasDeadLetterQueue();
     }
 
     public CompletableFuture<?> ensureDeadLetterQueue() {

@@ -90,11 +90,15 @@ final class JmsQueueProvisioner {
                         .noneMatch(binding -> binding.source().equals(DEAD_LETTER_EXCHANGE));
     }
 
+    boolean hasDeadLetterQueue() {
+        VhostView vhost = client.messaging().topology().view().vhost(client.vhostName());
+        return vhost != null && !vhost.bindingsFrom(DEAD_LETTER_EXCHANGE).isEmpty();
+    }
+
     /// Does nothing if an operator has bound other queues instead. The queue is the server's choice, so the user needs no permission for it.
     CompletableFuture<?> ensureDeadLetterQueue() {
         String vhostName = client.vhostName();
-        VhostView vhost = client.messaging().topology().view().vhost(vhostName);
-        if (vhost != null && !vhost.bindingsFrom(DEAD_LETTER_EXCHANGE).isEmpty()) {
+        if (hasDeadLetterQueue()) {
             return CompletableFuture.completedFuture(null);
         }
         var exchange =

@@ -60,11 +60,7 @@ record QueueBacklogCheck(
                         .filter(queue -> led.contains(queue.group()) && hasBacklog(queue))
                         .toList();
         Map<Long, Long> sizes = new HashMap<>();
-        backlogged.forEach(
-                queue ->
-                        sizes.put(
-                                queue.id(),
-                                messaging.stats(queue).ready() + messaging.parkedCount(queue)));
+        backlogged.forEach(queue -> sizes.put(queue.id(), messaging.stats(queue).ready()));
         trend.update(sizes, clock.nanoTime());
         return backlogged.stream()
                 .filter(queue -> trend.isGrowing(queue.id()))
@@ -88,7 +84,7 @@ record QueueBacklogCheck(
                         queue.name(),
                         queue.vhost(),
                         stats.ready(),
-                        parked == 0 ? "" : parked + " waiting for space, ",
+                        parked == 0 ? "" : parked + " of them waiting for space, ",
                         stats.consumers());
     }
 }

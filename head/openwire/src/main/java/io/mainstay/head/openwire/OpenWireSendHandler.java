@@ -73,13 +73,23 @@ final class OpenWireSendHandler {
         try {
             OpenWireSendMapper mapper = new OpenWireSendMapper(context, send.message());
             List<JmsDestination> parts = mapper.destinations();
+            boolean needsDeadLetterQueue =
+                    send.message().expirationMs() > 0
+                            && send.message().persistent()
+                            && !context.jms().hasDeadLetterQueue()
+                            && parts.stream()
+                                    .anyMatch(part -> part.kind() == JmsDestination.Kind.QUEUE);
             if (parts.size() == 1
+                    && !needsDeadLetterQueue
                     && context.jms().isReady(parts.getFirst())
                     && !mapper.isScheduled()) {
                 publish(request, send, mapper);
                 return;
             }
             CompletableFuture<?> ready = context.jms().prepareAll(parts);
+            if (needsDeadLetterQueue) {
+                ready = ready.thenCompose(_ -> context.jms().ensureDeadLetterQueue());
+            }
             if (mapper.isScheduled()) {
                 ready = ready.thenCompose(_ -> context.client().topology().enableScheduling());
             }

@@ -2,6 +2,7 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -37,6 +38,17 @@ final class ManagementPermissionChecks {
                             exchange,
                             operation,
                             key);
+        }
+    }
+
+    static boolean mayBind(RabbitRequest request, TopologyChange.Bind bind) {
+        try {
+            request.checkPermission(Operation.WRITE, bind.destination());
+            request.checkPermission(Operation.READ, bind.source());
+            checkTopic(request, bind.source(), Operation.READ, bind.routingKey());
+            return true;
+        } catch (ManagementApiException refused) {
+            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.api.VirtualTopics;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -158,7 +159,10 @@ record RabbitRequest(
             throws ManagementApiException {
         caller().checkTopicRoutes(services.messaging().topology().view(), change);
         await(
-                services.messaging().topology().change(change),
+                VirtualTopics.change(
+                        services.messaging().topology(),
+                        change,
+                        bind -> ManagementPermissionChecks.mayBind(this, bind)),
                 outcome -> then.accept(RabbitErrorMapper.requireDone(outcome)));
     }
 

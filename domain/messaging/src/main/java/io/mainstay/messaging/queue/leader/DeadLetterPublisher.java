@@ -399,7 +399,11 @@ final class DeadLetterPublisher {
             keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
         }
         String exchange = queue.view.settings().deadLetterExchange();
-        if (exchange == null && item.reason == DeadLetterReason.REJECTED) {
+        if (exchange == null
+                && (item.reason == DeadLetterReason.REJECTED
+                        || (item.reason == DeadLetterReason.EXPIRED
+                                && properties.persistent()
+                                && MessageHeaders.expirationMs(properties) > 0))) {
             exchange = QueueView.JMS_DEAD_LETTER_EXCHANGE;
         }
         MessageProperties after = properties.withHeaders(deathHeaders).withoutExpiration();

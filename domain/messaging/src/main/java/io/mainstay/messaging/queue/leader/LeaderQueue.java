@@ -204,6 +204,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void remove(long sequence) {
         forget(sequence);
         settlements.add(sequence);
+        gets.onRemoved(sequence);
     }
 
     private void forget(long sequence) {
@@ -318,7 +319,16 @@ final class LeaderQueue extends AbstractLeaderQueue {
             return false;
         }
         messages.take(sequence);
-        discard(sequence, DeadLetterReason.EXPIRED);
+        // Only its headers tell whether a JMS producer has set the TTL.
+        discard(
+                sequence,
+                DeadLetterReason.EXPIRED,
+                view.settings().deadLetterExchange() != null
+                        || (entry(sequence).expiresMs() >= 0
+                                && view.durable()
+                                && dispatcher.context().supportsHandoffs()
+                                && !deadLetters.lacksJmsDeadLetterQueue()),
+                false);
         return true;
     }
 
@@ -331,6 +341,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
         } else if (consumers.isEmpty() && !isClosed()) {
             expiry.deleteIfUnused();
         }
+    }
+
+    boolean isExpired(long sequence) {
+        return expiry.isExpired(entry(sequence));
     }
 
     void deleteUnused() {
@@ -563,7 +577,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (ifUnused && !consumers.isEmpty()) {
             return "in use";
         }
-        return ifEmpty && ready != null && ready.count() + state().overflowed().parkedCount() > 0
+        return ifEmpty
+                        && ready != null
+                        && (ready.count() + overflow.parkedCount() > 0
+                                || dispatcher.preparedAcks().isTarget(view.id()))
                 ? "not empty"
                 : "";
     }
@@ -598,6 +615,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         long head = messages.peek();
         return counters.toStats(
                 messages,
+                overflow.parkedCount(),
                 unacked.size(),
                 current.bytes(),
                 consumers.size(),

@@ -18,6 +18,7 @@ final class PendingGets {
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
     private final ArrayDeque<Get> waiting = new ArrayDeque<>();
+    private long lastRemoved = ReadyMessages.NONE;
 
     /// One `basic.get` request.
     static final class Get {
@@ -51,6 +52,10 @@ final class PendingGets {
         this.queue = queue;
     }
 
+    void onRemoved(long sequence) {
+        lastRemoved = sequence;
+    }
+
     boolean isEmpty() {
         return waiting.isEmpty();
     }
@@ -76,6 +81,13 @@ final class PendingGets {
     ///
     /// @param onEmptyResponse runs for each of them
     void onQueueEmpty(Runnable onEmptyResponse) {
+        if (!waiting.isEmpty()
+                && lastRemoved != ReadyMessages.NONE
+                && queue.contains(lastRemoved)
+                && queue.state().overflowed().parkedCount() > 0) {
+            // A parked message enters the queue when that settlement is applied.
+            return;
+        }
         waiting.removeIf(
                 get -> {
                     if (!get.awaitingPublishes && !get.publishesApplied) {

@@ -89,6 +89,11 @@ final class PreparedAcks {
         }
     }
 
+    /// Whether a prepared transaction publishes to the queue.
+    boolean isTarget(long queue) {
+        return prepared.isTarget(queue);
+    }
+
     void onLeadershipLost() {
         locked.clear();
     }

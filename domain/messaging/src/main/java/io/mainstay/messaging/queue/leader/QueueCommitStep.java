@@ -107,7 +107,10 @@ final class QueueCommitStep {
         }
         long bytes = encodedBytes(messages, commands);
         boolean isStrict = CommitRole.keepsDeliveries(role) || isStrict();
-        long[] space = neededSpace();
+        notifyFilters();
+        // Acks make space only if they precede the messages, or if the commit has two phases.
+        boolean countsAcks = bytes <= Proposal.MAX_BYTES / 2 || role != null;
+        long[] space = neededSpace(countsAcks);
         if (isStrict
                 || tracksGaps()
                 || space.length > 0 && dispatcher.context().supportsAtomicCommits()) {
@@ -120,6 +123,10 @@ final class QueueCommitStep {
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
         }
         if (bytes <= Proposal.MAX_BYTES) {
+            if (space.length > 0 && role == null) {
+                prefix.addAll(commands);
+                commands.clear();
+            }
             ingress.proposeAtomically(
                     prefix,
                     messages,
@@ -162,6 +169,17 @@ final class QueueCommitStep {
         return settles.stream().anyMatch(PendingSettlement::isAllOrNothing);
     }
 
+    private void notifyFilters() {
+        for (TargetedMessage each : messages) {
+            for (int i = 0; i < each.targets().length; i += 2) {
+                if (dispatcher.queue(each.targets()[i]) instanceof LeaderQueue queue
+                        && queue.filter != null) {
+                    queue.filter.onCommitting(each.message(), getOwner.outbox);
+                }
+            }
+        }
+    }
+
     private boolean tracksGaps() {
         for (TargetedMessage each : messages) {
             if (each.message().publishId() instanceof PublishId id && id.tracksGaps()) {
@@ -185,17 +203,29 @@ final class QueueCommitStep {
     }
 
     /// Returns [QueueCommand.Guard#space] for the target queues that reject publishes when full.
-    private long[] neededSpace() {
+    private long[] neededSpace(boolean countsAcks) {
         Map<Long, long[]> space = new TreeMap<>();
         for (TargetedMessage message : messages) {
             for (int i = 0; i < message.targets().length; i += 2) {
                 AbstractLeaderQueue queue = dispatcher.queue(message.targets()[i]);
-                if (queue != null && RejectLimits.of(queue.view.settings()).isLimited()) {
+                if (queue != null
+                        && RejectLimits.of(queue.view.settings()).isLimited()
+                        && !(message.message().publishId() instanceof PublishId stored
+                                && dispatcher.hasStored(queue.view.id(), stored))) {
                     long[] triple =
                             space.computeIfAbsent(queue.view.id(), id -> new long[] {id, 0, 0});
                     triple[1]++;
                     triple[2] += message.message().bodyBytes();
                 }
+            }
+        }
+        for (AckedMessage item : acked) {
+            if (countsAcks
+                    && space.get(item.queue().view.id()) instanceof long[] triple
+                    && item.queue() instanceof LeaderQueue queue
+                    && queue.contains(item.sequence())) {
+                triple[1] = Math.max(0, triple[1] - 1);
+                triple[2] = Math.max(0, triple[2] - queue.entry(item.sequence()).bodyBytes());
             }
         }
         return space.values().stream().flatMapToLong(LongStream::of).toArray();

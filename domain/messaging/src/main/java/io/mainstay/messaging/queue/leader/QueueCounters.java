@@ -61,13 +61,14 @@ final class QueueCounters {
     /// @param headMs the timestamp of the next ready message; -1 if there is none
     QueueStats toStats(
             ReadyMessages ready,
+            long parked,
             int unacked,
             long bytes,
             int consumers,
             long duplicates,
             long headMs) {
         return new QueueStats(
-                ready.count(),
+                ready.count() + parked,
                 unacked,
                 bytes,
                 consumers,

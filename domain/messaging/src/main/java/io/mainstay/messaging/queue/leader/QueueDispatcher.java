@@ -162,6 +162,10 @@ public final class QueueDispatcher {
         return machine.isForgotten(queue, id);
     }
 
+    boolean hasStored(long queue, PublishId id) {
+        return machine.hasStored(queue, id);
+    }
+
     /// Waits for earlier publishes that are not in the log yet.
     ///
     /// @param callback runs in an iteration, once they are stored in their queues or rejected

@@ -15,6 +15,9 @@ final class QueueOverflow {
     private final DeadLetterPublisher deadLetters;
     private boolean isReopened;
 
+    /// The argument of the last [QueueCommand.PurgeParked], which may not be applied yet.
+    private long[] purgedUpTo = new long[0];
+
     QueueOverflow(QueueDispatcher dispatcher, LeaderQueue queue, DeadLetterPublisher deadLetters) {
         this.dispatcher = dispatcher;
         this.queue = queue;
@@ -68,10 +71,15 @@ final class QueueOverflow {
 
     /// Drops the parked messages, and returns their count.
     long purge(OverflowedMessages overflowed) {
-        if (overflowed.parkedCount() > 0) {
-            dispatcher.enqueueCommand(
-                    new QueueCommand.PurgeParked(queue.view.id(), overflowed.parkedTails()));
+        long count = parkedCount();
+        if (count > 0) {
+            purgedUpTo = overflowed.parkedTails();
+            dispatcher.enqueueCommand(new QueueCommand.PurgeParked(queue.view.id(), purgedUpTo));
         }
-        return overflowed.parkedCount();
+        return count;
+    }
+
+    long parkedCount() {
+        return queue.state().overflowed().parkedCountFrom(purgedUpTo);
     }
 }

@@ -34,6 +34,17 @@ public final class OverflowedMessages {
         return parkedCount;
     }
 
+    /// Counts the parked messages that are newer than an earlier result of [#parkedTails].
+    public long parkedCountFrom(long[] tails) {
+        long count = parkedCount;
+        for (long tail : tails) {
+            if (queue.level(~MessageSequence.priority(tail)) instanceof PriorityLevel level) {
+                count -= Math.max(0, MessageSequence.number(tail) - level.floor);
+            }
+        }
+        return count;
+    }
+
     /// Returns, for each priority, the sequence after the newest parked message.
     public long[] parkedTails() {
         return parkedLevels().entrySet().stream()

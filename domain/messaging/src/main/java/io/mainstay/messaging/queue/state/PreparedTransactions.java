@@ -44,6 +44,10 @@ public final class PreparedTransactions {
         return byId.containsKey(id);
     }
 
+    public boolean isTarget(long queue) {
+        return reservations.containsKey(queue);
+    }
+
     public int deciderOf(CommitId id) {
         return get(id).decider;
     }

@@ -178,6 +178,11 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return publishDeduplicator.isForgotten(queue, id);
     }
 
+    /// Apply thread only.
+    public boolean hasStored(long queue, PublishId id) {
+        return publishDeduplicator.has(queue, id);
+    }
+
     /// Returns the time from which any command expires an abandoned upload or transaction;
     /// [Long#MAX_VALUE] if there is none. The state machine's time advances only with commands.
     /// Apply thread only.

@@ -109,6 +109,17 @@ public record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
                 && (!(exchange instanceof String target) || authorizeBinding(vhost, name, target));
     }
 
+    boolean mayBind(TopologyChange.Bind bind) {
+        String vhost = bind.vhost();
+        return !request.principal().isBound()
+                || isOpen(vhost)
+                || (view.isPermittedOutsideMqtt(user(), vhost, Operation.READ, bind.source())
+                        && view.isPermittedOutsideMqtt(
+                                user(), vhost, Operation.WRITE, bind.destination())
+                        && view.isTopicPermitted(
+                                user(), vhost, bind.source(), Operation.READ, bind.routingKey()));
+    }
+
     boolean authorizeBinding(String vhost, String source, String destination) {
         return authorize(vhost, Operation.READ, source)
                 && authorize(vhost, Operation.WRITE, destination);

@@ -20,6 +20,7 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyUpdate;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.api.VirtualTopics;
 import io.mainstay.messaging.client.RequestClient;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -247,10 +248,15 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         var response =
                 request.<Result<TopologyUpdate>>onLoop(
                         outcome -> respond(request, condition, outcome, notFoundMessage));
-        messaging
-                .topology()
-                .changeIf(condition, change)
-                .thenAccept(
+        var changed =
+                condition instanceof WriteCondition.Always
+                        ? VirtualTopics.change(
+                                messaging.topology(),
+                                change,
+                                BoundUserVhostGuard.of(request, messaging)::mayBind)
+                        : messaging.topology().changeIf(condition, change);
+        var _ =
+                changed.thenAccept(
                         outcome -> {
                             AdminAuditLog.log(
                                     request.principal(), description, auditOutcome(outcome));
