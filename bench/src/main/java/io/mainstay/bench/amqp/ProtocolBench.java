@@ -52,6 +52,9 @@ public final class ProtocolBench implements Callable<Integer> {
     @Option(names = "--node-only", description = "Skip RabbitMQ and ActiveMQ")
     private boolean nodeOnly;
 
+    @Option(names = "--transacted", description = "Commit each message in a transaction of its own")
+    private boolean transacted;
+
     @Option(
             names = "--baseline",
             paramLabel = "JAR",
@@ -142,7 +145,7 @@ public final class ProtocolBench implements Callable<Integer> {
 
     private void add(String name, Protocol protocol, int port, Callable<Double> cpuSeconds)
             throws Exception {
-        ProtocolLoad load = new ProtocolLoad(protocol, port);
+        ProtocolLoad load = new ProtocolLoad(protocol, port, transacted);
         resources.add(load);
         targets.add(new Target(name, load, cpuSeconds));
     }

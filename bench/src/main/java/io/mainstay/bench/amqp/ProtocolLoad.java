@@ -46,8 +46,11 @@ final class ProtocolLoad implements AutoCloseable {
     private final Semaphore confirmed = new Semaphore(0);
     private final Semaphore received = new Semaphore(0);
     private final Sender sender;
+    private final boolean transacted;
 
-    ProtocolLoad(Protocol protocol, int port) throws Exception {
+    /// @param transacted whether the producer commits each message instead
+    ProtocolLoad(Protocol protocol, int port, boolean transacted) throws Exception {
+        this.transacted = transacted;
         String queue = protocol.name();
         if (protocol != Protocol.OPENWIRE) {
             openChannel(port)
@@ -111,6 +114,14 @@ final class ProtocolLoad implements AutoCloseable {
                 },
                 _ -> {});
         Channel producer = openChannel(port);
+        if (transacted) {
+            producer.txSelect();
+            return () -> {
+                producer.basicPublish("", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, BODY);
+                producer.txCommit();
+                confirmed.release();
+            };
+        }
         ConcurrentSkipListSet<Long> pending = new ConcurrentSkipListSet<>();
         producer.confirmSelect();
         producer.addConfirmListener(
@@ -126,24 +137,29 @@ final class ProtocolLoad implements AutoCloseable {
         };
     }
 
-    private Session openSession(ConnectionFactory factory) throws JMSException {
+    private Session openSession(ConnectionFactory factory, boolean isTransacted)
+            throws JMSException {
         Connection connection = factory.createConnection(USER, USER);
         connections.add(connection);
         connection.start();
-        return connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+        return connection.createSession(isTransacted, Session.AUTO_ACKNOWLEDGE);
     }
 
     private Sender connect(ConnectionFactory factory, String queue) throws JMSException {
-        Session consumer = openSession(factory);
+        Session consumer = openSession(factory, false);
         consumer.createConsumer(consumer.createQueue(queue))
                 .setMessageListener(_ -> received.release());
-        Session session = openSession(factory);
+        Session session = openSession(factory, transacted);
         MessageProducer producer = session.createProducer(session.createQueue(queue));
         ConfirmListener listener = new ConfirmListener();
         return () -> {
             BytesMessage message = session.createBytesMessage();
             message.writeBytes(BODY);
-            if (producer instanceof ActiveMQMessageProducer activeMq) {
+            if (transacted) {
+                producer.send(message);
+                session.commit();
+                confirmed.release();
+            } else if (producer instanceof ActiveMQMessageProducer activeMq) {
                 activeMq.send(message, (AsyncCallback) listener);
             } else {
                 producer.send(message, listener);
