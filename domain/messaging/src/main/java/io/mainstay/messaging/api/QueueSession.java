@@ -299,13 +299,18 @@ public interface QueueSession extends AutoCloseable {
                 @Nullable QueueConsumer consumer,
                 long sequence,
                 Settlement settlement) {
-            /// Whether the log entry of a commit has it. Other settlements follow the commit.
+            /// Whether it rejects a queue's message. From format level 6 on, a commit logs that too.
+            public boolean isReject() {
+                return (settlement == Settlement.REJECT || settlement == Settlement.REJECT_JMS)
+                        && queue.type() != QueueView.Type.STREAM;
+            }
+
+            /// Whether the log entry of every commit has it.
             public boolean isLogged() {
                 return settlement == Settlement.ACK && queue.type() != QueueView.Type.STREAM;
             }
 
-            /// Whether the transaction fails if the client has lost the message. In AMQP 0-9-1 it does
-            /// not. Below format level 6, a full queue aborts only such transactions.
+            /// Whether a lost delivery or a full queue aborts the transaction even below format level 6.
             public boolean isAllOrNothing() {
                 return queue.isJms() || (consumer != null && consumer.hasOptions());
             }

@@ -207,15 +207,14 @@ public final class ClientPublisher {
     }
 
     /// Whether a topic's subscribers each get the message, even if some are full. For AMQP and STOMP
-    /// a full queue is the publisher's concern, as in RabbitMQ, unless the topic is a virtual one.
+    /// a full queue is the publisher's concern, as in RabbitMQ, except at the exchange of JMS topics.
     private boolean isFanOut(Admitted admitted, boolean needsConfirm) {
         return admitted.targets.size() > 1
                 && switch (client.transport.protocol()) {
                     case MQTT311, MQTT50 -> needsConfirm;
                     case OPENWIRE -> true;
                     case AMQP091, AMQP10, STOMP ->
-                            admitted.message.exchange().equals(TopicFanout.EXCHANGE)
-                                    && admitted.message.routingKey().startsWith("VirtualTopic.");
+                            admitted.message.exchange().equals(TopicFanout.EXCHANGE);
                 };
     }
 

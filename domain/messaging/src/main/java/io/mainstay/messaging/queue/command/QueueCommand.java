@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.command;
 
+import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
 
@@ -76,7 +77,26 @@ public sealed interface QueueCommand {
     /// @param key the message's sequence in a queue, or its address in a delayed exchange
     /// @param detail the number of the [io.mainstay.messaging.message.DeadLetterReason] in a queue,
     ///     or the due time in a delayed exchange
-    record BeginHandoff(long source, long key, long detail, HandoffId id) implements QueueCommand {}
+    record BeginHandoff(long source, long key, long detail, HandoffId id) implements QueueCommand {
+
+        /// Records a transaction's reject. Publisher 0 stands for an id that a later command assigns.
+        public static BeginHandoff ofReject(long queue, long sequence, boolean hasJmsFallback) {
+            return new BeginHandoff(
+                    queue,
+                    sequence,
+                    DeadLetterReason.REJECTED.number(),
+                    new HandoffId(0, hasJmsFallback ? 1 : 0));
+        }
+
+        public boolean hasId() {
+            return id.publisher() != 0;
+        }
+
+        /// A handoff gets an id only if it has a target, which for a reject may have been the JMS fallback.
+        public boolean mayUseJmsFallback() {
+            return detail == DeadLetterReason.REJECTED.number() && (hasId() || id.sequence() == 1);
+        }
+    }
 
     /// Like [Once], for a message that the broker moves. A full queue parks it.
     ///
@@ -96,7 +116,7 @@ public sealed interface QueueCommand {
     ///
     /// @param process a random id of the process
     /// @param transaction unique within the process
-    /// @param command a publish or settle command
+    /// @param command a publish, a settle command or a [reject][BeginHandoff#ofReject]
     record Held(long process, long transaction, QueueCommand command) implements QueueCommand {}
 
     /// Applies the held commands of a transaction in order. If their count differs from `commands`,

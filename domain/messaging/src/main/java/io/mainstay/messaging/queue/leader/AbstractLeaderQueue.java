@@ -119,7 +119,7 @@ abstract class AbstractLeaderQueue {
 
     /// Takes an unacked message from its owner, so that the owner's transaction can settle it.
     /// Returns false if the owner does not have it.
-    abstract boolean takeForTransaction(DeliveryOwner owner, long sequence);
+    abstract boolean takeForTransaction(DeliveryOwner owner, long sequence, boolean isAck);
 
     /// Called when the transaction that took the message is in the log. The logged entry may be an
     /// earlier attempt that did not include this message.

@@ -1,10 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
-import io.mainstay.messaging.message.FieldTableException;
-import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.MessageSequence;
@@ -146,11 +143,7 @@ final class DuplicateFilter {
     }
 
     private static @Nullable UUID keyOf(ByteBuffer message) {
-        return keyOf(new StoredMessage(message).decodeProperties());
-    }
-
-    private static @Nullable UUID keyOf(MessageProperties properties) {
-        Object value = properties.headers().get(HEADER);
+        Object value = new StoredMessage(message).decodeProperties().headers().get(HEADER);
         if (value instanceof Byte || value instanceof Short || value instanceof Integer) {
             value = ((Number) value).longValue();
         }
@@ -210,20 +203,6 @@ final class DuplicateFilter {
                     keys.size(),
                     HEADER,
                     queue.displayName());
-        }
-    }
-
-    /// Lets a transaction's message replace one that its session has unacked. The transaction may reject that one, which takes effect only after the commit.
-    void onCommitting(OutgoingMessage message, SessionOutbox session) {
-        try {
-            if (sequences.get(keyOf(MessageProperties.ofStored(message.properties())))
-                            instanceof Long original
-                    && unacked.ownerOf(original) instanceof DeliveryOwner owner
-                    && owner.outbox == session) {
-                onRemoved(original);
-            }
-        } catch (FieldTableException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 

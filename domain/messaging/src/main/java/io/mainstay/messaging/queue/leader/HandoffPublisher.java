@@ -74,6 +74,10 @@ final class HandoffPublisher {
         return state.pendingOf(queue);
     }
 
+    @Nullable BeginHandoff find(long queue, long sequence) {
+        return state.find(queue, sequence);
+    }
+
     /// Called at the end of each iteration.
     void flush() {
         while (beginning == null && !waiting.isEmpty()) {

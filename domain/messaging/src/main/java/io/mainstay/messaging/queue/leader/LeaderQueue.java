@@ -124,14 +124,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 .forEach(this::resumeDeadLetter);
     }
 
-    /// A handoff begins only if it has a target, which for a reject may have been the JMS fallback.
     private void resumeDeadLetter(BeginHandoff handoff) {
         DeadLetterReason reason = NumberedEnum.of(DeadLetterReason.class, handoff.detail());
         discard(
                 handoff.key(),
                 reason,
                 true,
-                reason == DeadLetterReason.REJECTED && !deadLetters.lacksJmsDeadLetterQueue());
+                handoff.mayUseJmsFallback()
+                        && !(handoff.hasId() && deadLetters.lacksJmsDeadLetterQueue()));
     }
 
     @Override
@@ -413,11 +413,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    boolean takeForTransaction(DeliveryOwner owner, long sequence) {
+    boolean takeForTransaction(DeliveryOwner owner, long sequence, boolean isAck) {
         if (locks.contains(sequence) || !ownership.trySettle(owner, sequence, false)) {
             return false;
         }
-        recordAck(sequence);
+        if (isAck) {
+            counters.recordAck();
+        }
+        returnCounts.remove(sequence);
         return true;
     }
 
@@ -428,6 +431,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void onTransactionCommitted(long sequence) {
+        if (dispatcher.handoffs().find(view.id(), sequence) instanceof BeginHandoff reject) {
+            resumeDeadLetter(reject);
+            return;
+        }
         forget(sequence);
         if (!isClosed() && contains(sequence)) {
             remove(sequence);

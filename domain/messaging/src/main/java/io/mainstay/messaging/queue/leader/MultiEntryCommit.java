@@ -176,7 +176,7 @@ final class MultiEntryCommit {
         if (!proposal.fits(size)) {
             return false;
         }
-        beginHeld(proposal, QueueCommandCodec.VERSION, size).put(bytes);
+        beginHeld(proposal, QueueCommandCodec.version(next), size).put(bytes);
         advanceCommand();
         return true;
     }

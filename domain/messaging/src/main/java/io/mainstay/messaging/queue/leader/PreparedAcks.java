@@ -76,11 +76,12 @@ final class PreparedAcks {
         }
     }
 
-    /// A commit has removed its messages from the queue, so only those of an abort are requeued.
+    /// A commit has removed or rejected its messages, so only those of an abort are requeued.
     private void release(AckedMessage message) {
         if (message.queue instanceof LeaderQueue queue && !queue.isClosed()) {
             boolean wasLocked = queue.locks.unlock(message.sequence);
-            if (!queue.contains(message.sequence)) {
+            if (!queue.contains(message.sequence)
+                    || dispatcher.handoffs().find(queue.view.id(), message.sequence) != null) {
                 queue.onTransactionCommitted(message.sequence);
             } else if (!wasLocked) {
                 queue.onTransactionFailed(message.sequence);

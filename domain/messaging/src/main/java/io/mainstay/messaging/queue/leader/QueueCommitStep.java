@@ -8,6 +8,7 @@ import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitRole;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -24,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/// Commits a transaction's messages and acks in one raft group. Requeues and rejects follow once
+/// Commits a transaction's messages, acks and rejects in one raft group. Requeues follow once
 /// those are applied. A step that exceeds one log entry uses a [MultiEntryCommit].
 final class QueueCommitStep {
 
@@ -46,6 +47,9 @@ final class QueueCommitStep {
 
     private final Consumer<CommitResult> done;
     private final List<AckedMessage> acked = new ArrayList<>();
+
+    /// The part of `acked` that has no dead letter to wait for.
+    private final List<AckedMessage> removed = new ArrayList<>();
 
     /// Settlements that run after the rest has been applied.
     private final List<PendingSettlement> deferred = new ArrayList<>();
@@ -84,36 +88,52 @@ final class QueueCommitStep {
         }
         Map<Long, PendingSettlements> acks = new TreeMap<>();
         boolean ownsAcked = true;
+        List<QueueCommand> commands = new ArrayList<>();
+        boolean isAtomic = dispatcher.context().supportsAtomicCommits();
         for (PendingSettlement item : settles) {
             AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());
             if (queue == null) {
                 continue;
             }
-            if (item.settlement() != Settlement.ACK || !queue.logsAcks()) {
+            if (!queue.logsAcks() || !(item.isLogged() || (item.isReject() && isAtomic))) {
                 deferred.add(item);
+                if (item.isReject()
+                        && queue instanceof LeaderQueue leader
+                        && leader.filter != null) {
+                    leader.filter.onRemoved(item.sequence());
+                }
             } else if (take(queue, item)) {
                 acked.add(new AckedMessage(queue, item.sequence()));
-                acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements())
-                        .add(item.sequence());
+                boolean isJms = item.settlement() == Settlement.REJECT_JMS;
+                if (isJms
+                        || (item.isReject()
+                                && queue.view.settings().deadLetterExchange() != null)) {
+                    commands.add(BeginHandoff.ofReject(queue.view.id(), item.sequence(), isJms));
+                } else {
+                    removed.add(acked.getLast());
+                    acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements())
+                            .add(item.sequence());
+                }
             } else {
                 ownsAcked = false;
             }
         }
-        List<QueueCommand> commands = new ArrayList<>();
+
         acks.forEach((queue, queueAcks) -> commands.addAll(queueAcks.drain(queue)));
         List<QueueCommand> prefix = new ArrayList<>(2);
         if (numbered != null) {
             prefix.add(numbered);
         }
         long bytes = encodedBytes(messages, commands);
-        boolean isStrict = CommitRole.keepsDeliveries(role) || isStrict();
-        notifyFilters();
+        boolean isStrict =
+                CommitRole.keepsDeliveries(role)
+                        || isStrict()
+                        || (isAtomic && dependsOnDeliveries());
+
         // Acks make space only if they precede the messages, or if the commit has two phases.
         boolean countsAcks = bytes <= Proposal.MAX_BYTES / 2 || role != null;
         long[] space = neededSpace(countsAcks);
-        if (isStrict
-                || tracksGaps()
-                || space.length > 0 && dispatcher.context().supportsAtomicCommits()) {
+        if (isStrict || tracksGaps() || space.length > 0 && isAtomic) {
             prefix.add(
                     new QueueCommand.Guard((ownsAcked || !isStrict) && !hasForgottenId(), space));
             bytes += QueueCommandCodec.maxEncodedBytes(prefix.getLast());
@@ -153,7 +173,7 @@ final class QueueCommitStep {
     private boolean take(AbstractLeaderQueue queue, PendingSettlement item) {
         return CommitRole.keepsDeliveries(role) && queue instanceof LeaderQueue leader
                 ? leader.locks.lock(ownerOf(item), item.sequence())
-                : queue.takeForTransaction(ownerOf(item), item.sequence());
+                : queue.takeForTransaction(ownerOf(item), item.sequence(), !item.isReject());
     }
 
     /// Whether the ack of a message that the client has lost aborts the transaction, as in JMS.
@@ -169,15 +189,12 @@ final class QueueCommitStep {
         return settles.stream().anyMatch(PendingSettlement::isAllOrNothing);
     }
 
-    private void notifyFilters() {
-        for (TargetedMessage each : messages) {
-            for (int i = 0; i < each.targets().length; i += 2) {
-                if (dispatcher.queue(each.targets()[i]) instanceof LeaderQueue queue
-                        && queue.filter != null) {
-                    queue.filter.onCommitting(each.message(), getOwner.outbox);
-                }
-            }
-        }
+    /// Whether a redelivered message would have its effects twice. Acks alone can be repeated.
+    private boolean dependsOnDeliveries() {
+        return !settles.isEmpty()
+                && (role != null
+                        || !messages.isEmpty()
+                        || settles.stream().anyMatch(PendingSettlement::isReject));
     }
 
     private boolean tracksGaps() {
@@ -219,7 +236,7 @@ final class QueueCommitStep {
                 }
             }
         }
-        for (AckedMessage item : acked) {
+        for (AckedMessage item : removed) {
             if (countsAcks
                     && space.get(item.queue().view.id()) instanceof long[] triple
                     && item.queue() instanceof LeaderQueue queue

@@ -332,7 +332,7 @@ class StreamQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    boolean takeForTransaction(DeliveryOwner owner, long sequence) {
+    boolean takeForTransaction(DeliveryOwner owner, long sequence, boolean isAck) {
         return false;
     }
 

@@ -422,13 +422,8 @@ final class ServedSession {
             QueueView queue = backend.queue(item.queue());
             ServedConsumer consumer = consumers.get(item.consumer());
             QueueConsumer owner = consumer == null ? null : consumer.consumer();
-            // Skip settlements for a queue or consumer that no longer exists. On a JMS queue,
-            // an ack without an owner aborts the transaction.
-            if (queue != null
-                    && (item.consumer() == 0
-                            || owner != null
-                            || queue.isJms()
-                            || CommitRole.keepsDeliveries(role))) {
+            // A settlement whose consumer no longer exists may abort the transaction.
+            if (queue != null) {
                 settles.add(
                         new Transaction.PendingSettlement(
                                 queue, owner, item.sequence(), item.settlement()));

@@ -36,7 +36,7 @@ final class TwoPhaseCommit {
     private final Step deciding;
     private final CommitRole decider;
 
-    /// Requeues, rejects and the acks of streams. No log entry has them, so they follow the commit.
+    /// Requeues and the acks of streams. No log entry has them, so they follow the commit.
     private final Map<Integer, Step> following = new TreeMap<>();
 
     /// @param steps at least two, by raft group
@@ -77,13 +77,17 @@ final class TwoPhaseCommit {
                     step.role = new CommitRole(decider.id(), decider.decider(), List.of());
                     step.durability = CommitCommandSender.durabilityIn(group);
                     List<PendingSettlement> unlogged =
-                            step.settles.stream().filter(item -> !item.isLogged()).toList();
-                    if (step.settles.removeIf(item -> !item.isLogged())) {
+                            step.settles.stream().filter(TwoPhaseCommit::follows).toList();
+                    if (step.settles.removeIf(TwoPhaseCommit::follows)) {
                         following.put(
                                 group, new Step(List.of(), unlogged, Durability.LEADER_MEMORY));
                     }
                 });
         runSteps.accept(preparing, this::onPrepared);
+    }
+
+    private static boolean follows(PendingSettlement item) {
+        return !item.isLogged() && !item.isReject();
     }
 
     private void onPrepared(boolean allPrepared) {

@@ -29,9 +29,14 @@ public final class HandoffState {
 
     /// Returns the id of the message's handoff; `null` if none has begun or the message is settled.
     public @Nullable HandoffId idOf(long source, long key) {
+        return find(source, key) instanceof BeginHandoff handoff && handoff.hasId()
+                ? handoff.id()
+                : null;
+    }
+
+    public @Nullable BeginHandoff find(long source, long key) {
         TreeMap<Long, BeginHandoff> byKey = pending.get(source);
-        BeginHandoff handoff = byKey == null ? null : byKey.get(key);
-        return handoff == null ? null : handoff.id();
+        return byKey == null ? null : byKey.get(key);
     }
 
     /// Returns the unsettled handoffs of a source, ordered by key.
@@ -43,7 +48,7 @@ public final class HandoffState {
     /// The first id of a message stays, because a target may have stored it.
     void begin(BeginHandoff handoff) {
         pending.computeIfAbsent(handoff.source(), _ -> new TreeMap<>())
-                .putIfAbsent(handoff.key(), handoff);
+                .merge(handoff.key(), handoff, (first, next) -> first.hasId() ? first : next);
     }
 
     void onSettled(long source, long firstKey, long lastKey) {

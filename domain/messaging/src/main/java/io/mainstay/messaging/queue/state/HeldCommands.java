@@ -4,6 +4,7 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
@@ -29,6 +30,7 @@ final class HeldCommands {
     private static final long CHUNKED = 2;
     private static final long SETTLE = 3;
     private static final long ONCE = 4;
+    private static final long REJECT = 5;
 
     private final TreeMap<Key, Transaction> transactions = new TreeMap<>();
 
@@ -155,6 +157,12 @@ final class HeldCommands {
                 }
                 write(publish, out);
             }
+            case BeginHandoff reject -> {
+                out.put(REJECT);
+                out.put(reject.source());
+                out.put(reject.key());
+                out.put(reject.mayUseJmsFallback() ? 1 : 0);
+            }
             case Settle(long queue, long[] ranges) -> {
                 out.put(SETTLE);
                 out.put(queue);
@@ -215,6 +223,9 @@ final class HeldCommands {
         }
         if (kind == SETTLE) {
             return new Settle(in.getLong(), readLongs(in));
+        }
+        if (kind == REJECT) {
+            return BeginHandoff.ofReject(in.getLong(), in.getLong(), in.getLong() == 1);
         }
         if (kind == ONCE) {
             long sequence = in.getLong();

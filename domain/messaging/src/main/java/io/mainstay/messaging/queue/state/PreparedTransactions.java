@@ -5,6 +5,7 @@ import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
@@ -52,8 +53,16 @@ public final class PreparedTransactions {
         return get(id).decider;
     }
 
+    /// Includes the rejected messages.
     public List<Settle> acksOf(CommitId id) {
         return get(id).commands.stream()
+                .map(
+                        command ->
+                                command instanceof BeginHandoff reject
+                                        ? new Settle(
+                                                reject.source(),
+                                                new long[] {reject.key(), reject.key()})
+                                        : command)
                 .filter(Settle.class::isInstance)
                 .map(Settle.class::cast)
                 .toList();

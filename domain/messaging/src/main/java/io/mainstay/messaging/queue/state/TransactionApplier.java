@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.StateMachine.Applied;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Decide;
 import io.mainstay.messaging.queue.command.QueueCommand.ForgetDecision;
@@ -73,7 +74,7 @@ final class TransactionApplier {
             return STORED;
         }
         return switch (command) {
-            case Publish _, PublishChunked _, Once _, Settle _ ->
+            case Publish _, PublishChunked _, Once _, Settle _, BeginHandoff _ ->
                     preparing == null
                             ? next.apply(timeMs, command)
                             : addPrepared(preparing, command);

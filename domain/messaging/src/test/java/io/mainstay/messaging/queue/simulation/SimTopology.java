@@ -193,6 +193,14 @@ final class SimTopology {
         return Objects.requireNonNull(delayed.get(group));
     }
 
+    QueueView declareDeadLettering(int group, QueueView dead) {
+        String name = nameInGroup(group, "dead-lettering");
+        create(name, dead.name(), Map.of());
+        view = machines.view();
+        kinds.put(machines.queue(name).id(), Kind.FAR);
+        return machines.queue(name);
+    }
+
     QueueView declareTopicStream(int group) {
         String name = nameInGroup(group, "topic");
         create(name, null, Map.of("x-queue-type", "stream", "x-topic", name));

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// - A transaction's message is in all its targets or in none, and in all if it succeeded.
 /// - The targets include a topic, through a stream with `x-topic`.
 /// - An XA branch has the outcome that its transaction manager has decided.
-/// - Each input is acked by exactly one transaction whose message exists.
+/// - Each input is acked by exactly one transaction whose message exists. If that rejects it instead, it has one dead letter.
 /// - A delayed message to the same targets reaches each of them once.
 /// - The dead letter of a rejected publish reaches the full target once.
 final class SimTransactionClients {
@@ -55,6 +55,7 @@ final class SimTransactionClients {
     private final QueueView delayQueue;
     private final QueueView rejecting;
     private final QueueView stream;
+    private final QueueView dead;
 
     /// The targets and the stream.
     private final List<QueueView> withStream;
@@ -63,6 +64,7 @@ final class SimTransactionClients {
     private final List<Long> delayed = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private final Set<Long> inputs = new TreeSet<>();
+    private final Set<Long> rejectingOutputs = new TreeSet<>();
     private List<SimRemoteNode> nodes;
     private RandomGenerator random;
     private int pending;
@@ -70,7 +72,9 @@ final class SimTransactionClients {
     SimTransactionClients(QueueWorkload workload) {
         this.workload = workload;
         SimTopology topology = workload.topology();
-        this.sources = List.of(topology.declareJms(1, "left"), topology.declareJms(2, "right"));
+        this.dead = topology.declareJms(3, "rejected");
+        this.sources =
+                List.of(topology.declareJms(1, "left"), topology.declareDeadLettering(2, dead));
         this.targets =
                 List.of(
                         topology.queue(1, Kind.FAR),
@@ -89,6 +93,7 @@ final class SimTransactionClients {
         xa = new SimTransactionManager(workload, nodes, random);
         later(1, () -> publish(nodes.getFirst().open()));
         targets.forEach(target -> consume(nodes.getLast().open(), target));
+        consume(nodes.getLast().open(), dead);
         for (int i = 0; i < WORKERS; i++) {
             new Worker().fetch(0);
         }
@@ -120,6 +125,12 @@ final class SimTransactionClients {
             require(
                     topic.contains(attempt.output) == (copies > 0),
                     "not atomic: %s differs in the topic",
+                    attempt);
+            require(
+                    copies == 0
+                            || workload.contents().contains(dead.id(), attempt.inputs.getLast())
+                                    == rejectingOutputs.contains(attempt.output),
+                    "not atomic: %s contradicts the dead letters",
                     attempt);
             for (long input : attempt.inputs) {
                 require(
@@ -209,8 +220,10 @@ final class SimTransactionClients {
                 false,
                 outcome -> {
                     if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
-                        workload.messageChecker()
-                                .onRemoteDelivery(workload.newNumber(), target, delivery);
+                        if (!target.equals(dead)) {
+                            workload.messageChecker()
+                                    .onRemoteDelivery(workload.newNumber(), target, delivery);
+                        }
                         session.settleFetched(target, delivery.sequence(), Settlement.ACK);
                     }
                     later(40, () -> consume(session, target));
@@ -264,10 +277,20 @@ final class SimTransactionClients {
         private void commit() {
             SentMessage output = newMessage(targets, 0);
             attempts.add(new Attempt(output.id(), fetched));
+            boolean isXa = random.nextInt(3) == 0;
+            if (!isXa && acks.getLast().queue().equals(sources.getLast()) && random.nextBoolean()) {
+                acks.add(
+                        new PendingSettlement(
+                                sources.getLast(),
+                                null,
+                                acks.removeLast().sequence(),
+                                Settlement.REJECT));
+                rejectingOutputs.add(output.id());
+            }
             Transaction work =
                     new Transaction(
                             List.of(new Transaction.PendingPublish(output, withStream)), acks);
-            if (random.nextInt(3) == 0) {
+            if (isXa) {
                 pending++;
                 xa.run(
                         session,
