@@ -11,6 +11,7 @@ import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -329,6 +330,28 @@ class DeduplicationTest {
             transacted.txCommit();
         }
         assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("new");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void valuesThatDoNotFitInMemoryAreUniqueToo(AmqpTestContext amqp) throws Exception {
+        int values = 101_000;
+        Channel channel = amqp.confirmChannel();
+        String queue = amqp.queue(channel, Map.of("x-message-deduplication", true));
+        for (int i = 0; i < values + 2_000; i++) {
+            channel.basicPublish(
+                    "",
+                    queue,
+                    properties(Map.of("x-deduplication-header", i < values ? i : i - 2_000)),
+                    new byte[0]);
+        }
+        AmqpTestContext.sendConfirmed(channel, queue, "end");
+        RecordingConsumer consumer = RecordingConsumer.on(channel, queue);
+        int count = 0;
+        while (consumer.next().getBody().length == 0) {
+            count++;
+        }
+        assertThat(count).isEqualTo(values);
     }
 
     private static void publishWithHeader(Channel channel, String queue, Object value, String body)

@@ -28,6 +28,8 @@ import java.util.UUID;
 ///
 /// The leader does this rather than the state machine, because it knows of an ack before the log
 /// does. A new leader reads the queue's messages before it delivers any.
+///
+/// The number of keys in memory is limited. Before a message whose key did not fit is delivered, the queue is read again.
 final class DuplicateFilter {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateFilter.class);
     private static final String ARGUMENT = "x-message-deduplication";
@@ -51,6 +53,10 @@ final class DuplicateFilter {
     private final Map<Integer, Long> cursors = new HashMap<>();
 
     private boolean isReading;
+
+    /// Whether a key has not fitted since the last scan began.
+    private boolean isOverflowed;
+
     private boolean hasWarned;
     private long dropped;
 
@@ -90,7 +96,7 @@ final class DuplicateFilter {
         }
         List<Unread> unread = new ArrayList<>();
         QueueState state = queue.state();
-        for (int priority : state.priorities()) {
+        for (int priority : ready.priorities()) {
             PriorityLevel level = state.levelOf(MessageSequence.of(priority, 0));
             for (long n = level.nextLive(cursors.getOrDefault(priority, 0L));
                     n < level.tail() && unread.size() < BATCH_MESSAGES;
@@ -167,7 +173,7 @@ final class DuplicateFilter {
         long sequence = message.sequence;
         UUID key = message.key;
         cursors.put(MessageSequence.priority(sequence), MessageSequence.number(sequence) + 1);
-        if (key == null || !isPresent(sequence, ready)) {
+        if (key == null || keys.containsKey(sequence) || !isPresent(sequence, ready)) {
             return;
         }
         Long original = sequences.get(key);
@@ -192,18 +198,48 @@ final class DuplicateFilter {
     }
 
     private void remember(long sequence, UUID key) {
-        if (keys.size() < MAX_KEYS / dispatcher.memory().readAheadDivisor()) {
-            sequences.put(key, sequence);
-            keys.put(sequence, key);
-            dispatcher.memory().add(KEY_BYTES);
+        isOverflowed |=
+                keys.size() - unacked.size() >= MAX_KEYS / dispatcher.memory().readAheadDivisor();
+        if (!isOverflowed || unacked.ownerOf(sequence) != null) {
+            put(sequence, key);
         } else if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "Reached the limit of {} values of {} in {}; messages with other values are not deduplicated until it shrinks",
+                    "Reached the limit of {} values of {} in {}; deliveries are slower until it shrinks",
                     keys.size(),
                     HEADER,
                     queue.displayName());
         }
+    }
+
+    private void put(long sequence, UUID key) {
+        sequences.put(key, sequence);
+        keys.put(sequence, key);
+        dispatcher.memory().add(KEY_BYTES);
+    }
+
+    /// Returns whether the message's duplicates are dropped. If not, starts a scan, which triggers another iteration.
+    ///
+    /// @param isHead whether the messages after it are delivered next, so that their keys should replace the others
+    boolean mayDeliver(long sequence, ByteBuffer message, boolean isHead) {
+        if (cursors.isEmpty()) {
+            return false;
+        }
+        if (!isOverflowed || keys.containsKey(sequence) || !(keyOf(message) instanceof UUID key)) {
+            return true;
+        }
+        if (isHead) {
+            List.copyOf(keys.keySet()).stream()
+                    .filter(each -> unacked.ownerOf(each) == null)
+                    .forEach(this::onRemoved);
+        }
+        if (!sequences.containsKey(key)) {
+            put(sequence, key);
+        }
+        isOverflowed = false;
+        cursors.clear();
+        dispatcher.submit(() -> {}, queue);
+        return false;
     }
 
     void onRemoved(long sequence) {

@@ -119,6 +119,9 @@ final class QueueDeliveryLoop {
                 // Delivery resumes shortly. Do not expire messages now: they have a consumer.
                 return false;
             }
+            if (queue.filter != null && !queue.filter.mayDeliver(sequence, body, true)) {
+                return false;
+            }
             if (scanner != null && servesConsumers && scanner.activateIfGrouped(body)) {
                 return true;
             }

@@ -228,7 +228,9 @@ final class QueueScanner {
             reportStall(consumer);
             return Turn.FINISHED;
         }
-        if (!reservations.ensureReserved(queue.state(), sequence)) {
+        if (!reservations.ensureReserved(queue.state(), sequence)
+                || (queue.filter != null
+                        && !queue.filter.mayDeliver(sequence, message.bytes(), false))) {
             return Turn.WAITING;
         }
         if (!consumer.tryAcquire(message.bodyBytes())) {
