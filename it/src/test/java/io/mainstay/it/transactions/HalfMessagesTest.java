@@ -105,6 +105,25 @@ class HalfMessagesTest {
                 }
                 respond(channel, checkBack, "commit");
                 assertThat(next(channel, "notify").getProps().getMessageId()).isEqualTo("asked");
+                // A full queue parks a handoff, so both transactions end.
+                channel.queueDeclare(
+                        "short",
+                        true,
+                        false,
+                        false,
+                        Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+                for (String id : List.of("fits", "parked")) {
+                    confirmed(
+                            channel,
+                            "short",
+                            headers("x-hold", "orders.check").messageId(id),
+                            new byte[1]);
+                    confirmed(channel, "", headers("x-commit", id), new byte[0]);
+                    awaitNoOpenTransactions(node);
+                }
+                assertThat(next(channel, "short").getProps().getMessageId()).isEqualTo("fits");
+                assertThat(next(channel, "short").getProps().getMessageId()).isEqualTo("parked");
+
                 // A commit for an unknown half message is nacked.
                 channel.basicPublish(
                         "", "", headers("x-commit", "unheard-of").build(), new byte[0]);
@@ -150,15 +169,19 @@ class HalfMessagesTest {
                 assertThat(told)
                         .containsExactlyInAnyOrder(
                                 "{\"order\":\"committed\"}", "{\"order\":\"silent-at-first\"}");
-                Conditions.await(
-                        "the end of all",
-                        TIMEOUT,
-                        () ->
-                                TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
-                                        .body()
-                                        .equals("{\"items\":[]}"));
+                awaitNoOpenTransactions(node);
                 assertThat(channel.basicGet("notify", true)).isNull();
             }
         }
+    }
+
+    private static void awaitNoOpenTransactions(TestNode node) {
+        Conditions.await(
+                "the end of all",
+                TIMEOUT,
+                () ->
+                        TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
+                                .body()
+                                .equals("{\"items\":[]}"));
     }
 }

@@ -176,7 +176,10 @@ final class MachineCatalog {
                                                             "",
                                                             "op",
                                                             "obsolete")),
-                                            new GlobalTransactionCommand.Archive(0, 1))),
+                                            new GlobalTransactionCommand.Archive(0, 1),
+                                            QueueExamples.BRANCH,
+                                            new GlobalTransactionCommand.BeginHandoff(
+                                                    2, 1, -7, 8))),
                     GoldenMachine.of(PopMachine::new, PopCommand.class)
                             .withExamples(
                                     List.of(

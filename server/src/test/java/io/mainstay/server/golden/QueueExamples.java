@@ -4,6 +4,12 @@ import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
 
 import java.util.List;
 
@@ -24,6 +30,24 @@ final class QueueExamples {
                     new QueueCommand.Decide(new CommitId(7, 1), List.of(2, 3)),
                     new QueueCommand.AbortIfUndecided(new CommitId(7, 2)),
                     new QueueCommand.Prepare(new CommitId(7, 3), 2));
+
+    /// A transaction whose only branch publishes to a queue.
+    static final GlobalTransactionCommand BRANCH =
+            new GlobalTransactionCommand.Submit(
+                    new TransactionDraft(
+                            "message",
+                            TransactionMode.MESSAGE,
+                            TransactionPolicy.DEFAULT,
+                            "",
+                            "",
+                            "",
+                            List.of(
+                                    new TransactionBranch(
+                                            "01",
+                                            "{}",
+                                            List.of(),
+                                            BranchLeg.to("queue:///orders"),
+                                            BranchLeg.to("")))));
 
     private QueueExamples() {}
 }

@@ -2,6 +2,7 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.PublishId;
+import io.mainstay.messaging.queue.ingress.HandoffMessage;
 import io.mainstay.messaging.queue.ingress.ParkableMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -52,5 +53,10 @@ public interface OutgoingMessage {
     /// Returns this message with [#parksIfFull] set.
     default OutgoingMessage parkable() {
         return new ParkableMessage(this);
+    }
+
+    /// Returns this message with a [#handoffId], which the caller must have logged.
+    default OutgoingMessage asHandoff(HandoffId id) {
+        return new HandoffMessage(this, id);
     }
 }

@@ -1,5 +1,9 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.messaging.message.HandoffId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.SortedMap;
 
 /// A call to a branch (one service's part of a global transaction), requested by the state machine.
@@ -13,6 +17,8 @@ import java.util.SortedMap;
 /// @param leg the number of the transaction's leg, which identifies the call in its result
 /// @param attempt starts at 1
 /// @param requestMs the call's timeout
+/// @param handoffId the deduplication id of a [publish][#isPublish], the same in each attempt;
+///     `null` until it is logged
 public record BranchCall(
         String namespace,
         String gid,
@@ -25,4 +31,17 @@ public record BranchCall(
         SortedMap<String, String> headers,
         int leg,
         int attempt,
-        long requestMs) {}
+        long requestMs,
+        @Nullable HandoffId handoffId) {
+
+    /// Whether the call publishes the branch's message to queues.
+    public boolean isPublish() {
+        return op != BranchOperation.CHECK && QueueAddress.isQueueAddress(target);
+    }
+
+    public BranchCall withHandoffId(HandoffId id) {
+        return new BranchCall(
+                namespace, gid, number, mode, branch, op, target, payload, headers, leg, attempt,
+                requestMs, id);
+    }
+}

@@ -4,11 +4,13 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.platform.Clock;
@@ -45,7 +47,7 @@ import java.util.function.Consumer;
 /// published to the sender's queue. The sender replies as in AMQP RPC: to the `reply_to` queue,
 /// with the same `correlation_id`, and with `commit` or `rollback` as the body.
 ///
-/// A message may be delivered twice, with the same message id.
+/// Each queue stores a message with a [BranchCall#handoffId] once, and parks it if it is full.
 public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
 
     private static final int PERSISTENT = 2;
@@ -96,7 +98,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                     if (call.op() == BranchOperation.CHECK) {
                         sendCheck(call, done);
                     } else if (call.target().startsWith(QueueAddress.MESSAGE_SCHEME)) {
-                        publishEncoded(address, call.payload(), done);
+                        publishEncoded(call, address, done);
                     } else {
                         publish(
                                 call,
@@ -109,15 +111,15 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                 });
     }
 
-    private void publishEncoded(QueueAddress address, String payload, Consumer<CallResult> done) {
+    private void publishEncoded(BranchCall call, QueueAddress address, Consumer<CallResult> done) {
         ComposedMessage message;
         try {
-            message = HalfMessageTransactions.message(address, payload);
+            message = HalfMessageTransactions.message(address, call.payload());
         } catch (IllegalArgumentException invalid) {
             done.accept(CallResult.unknown(String.valueOf(invalid.getMessage())));
             return;
         }
-        publish(address, message, done);
+        publish(call, address, message, done);
     }
 
     private static MessageProperties properties(BranchCall call, String id) {
@@ -161,6 +163,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
             Consumer<CallResult> done) {
         QueueAddress address = QueueAddress.parse(call.target(), call.namespace());
         publish(
+                call,
                 address,
                 new ComposedMessage(
                         address.exchange(),
@@ -172,7 +175,11 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                 done);
     }
 
-    private void publish(QueueAddress address, ComposedMessage message, Consumer<CallResult> done) {
+    private void publish(
+            BranchCall call,
+            QueueAddress address,
+            ComposedMessage message,
+            Consumer<CallResult> done) {
         VhostView vhost = messaging.topology().view().vhost(address.vhost());
         ExchangeView exchange = vhost == null ? null : vhost.exchange(address.exchange());
         if (vhost == null || exchange == null || exchange.internal()) {
@@ -196,13 +203,14 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                                 outcome == PublishOutcome.REJECTED
                                                         ? "a queue is full and rejected the message"
                                                         : "the queue did not confirm the message, so it may or may not be stored")));
-        // A retry for one full queue would duplicate the message in the others.
-        session()
-                .publish(
-                        targets.size() > 1 ? message.parkable() : message,
-                        new ArrayList<>(targets),
-                        this::onPublished,
-                        number);
+        OutgoingMessage outgoing = message;
+        if (call.handoffId() instanceof HandoffId id) {
+            outgoing = message.asHandoff(id);
+        } else if (targets.size() > 1) {
+            // A retry for one full queue would duplicate the message in the others.
+            outgoing = message.parkable();
+        }
+        session().publish(outgoing, new ArrayList<>(targets), this::onPublished, number);
         session().flush();
     }
 

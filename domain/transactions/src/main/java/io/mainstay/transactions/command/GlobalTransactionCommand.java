@@ -91,4 +91,11 @@ public sealed interface GlobalTransactionCommand {
     @Tag(14)
     @Since(FormatLevel.V0_4)
     record Archive(int maxRetained, long beforeMs) implements GlobalTransactionCommand {}
+
+    /// Records the [io.mainstay.messaging.message.HandoffId] of a pending call that publishes a
+    /// message, and requests the call with it. Has no effect if the leg has an id already.
+    @Tag(15)
+    @Since(FormatLevel.V0_4)
+    record BeginHandoff(long number, int leg, long publisher, long sequence)
+            implements GlobalTransactionCommand {}
 }

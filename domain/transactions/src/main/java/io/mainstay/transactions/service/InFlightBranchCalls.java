@@ -3,13 +3,14 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.Result;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.messaging.message.HandoffId;
+import io.mainstay.messaging.message.HandoffIdAllocator;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.BeginHandoff;
 import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.state.TransactionMachine;
 
@@ -24,7 +25,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Makes the branch calls of one raft group while this node is its leader, and proposes their
 /// results to the log.
@@ -32,6 +35,9 @@ import java.util.function.Consumer;
 /// Invariant: on the leader, each requested call without a result in the log is paused or in
 /// flight, or its result is being proposed. So no call is lost, and one leader never makes a call
 /// twice. Thread-safe.
+///
+/// A call that publishes a message first gets a deduplication id through a [BeginHandoff] command,
+/// which requests the call again. Retries and later leaders publish with the same id.
 public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(InFlightBranchCalls.class);
@@ -43,12 +49,14 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     private final BiConsumer<BranchCall, Consumer<CallResult>> caller;
     private final BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>>
             proposer;
+    private final BooleanSupplier supportsHandoffs;
     private final LongAdder withResult = new LongAdder();
     private final LongAdder withoutResult = new LongAdder();
 
     // The following fields are guarded by this object.
     private final Set<Key> inFlight = new HashSet<>();
-    private List<RecordResult> resultsToRetry = new ArrayList<>();
+    private final HandoffIdAllocator handoffIds;
+    private List<Runnable> retries = new ArrayList<>();
     private final Set<Key> publishesInFlight = new HashSet<>();
     private @Nullable Pause pause;
     private boolean isLeader;
@@ -58,7 +66,11 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     /// @param proposer proposes a command to the log
     public InFlightBranchCalls(
             BiConsumer<BranchCall, Consumer<CallResult>> caller,
-            BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>> proposer) {
+            BiConsumer<GlobalTransactionCommand, Consumer<Result<GlobalTransaction>>> proposer,
+            BooleanSupplier supportsHandoffs,
+            LongSupplier randomIds) {
+        this.supportsHandoffs = supportsHandoffs;
+        this.handoffIds = new HandoffIdAllocator(randomIds);
         this.caller = caller;
         this.proposer = proposer;
     }
@@ -106,7 +118,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     }
 
     /// Defers the calls that publish a message, until [#resumePublishes] or the end of the term. A
-    /// new leader would publish those in flight again. Other calls may take too long to wait for.
+    /// new leader would publish those in flight again, and not every target deduplicates them.
+    /// Other calls may take too long to wait for.
     ///
     /// @return completes when the results of all publishes are in the log
     synchronized CompletableFuture<Boolean> pausePublishes() {
@@ -128,10 +141,16 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
 
     /// Starts a call that the state machine has requested. Apply thread.
     public synchronized void dispatch(BranchCall call) {
-        boolean isPublish =
-                call.op() != BranchOperation.CHECK && QueueAddress.isQueueAddress(call.target());
+        boolean isPublish = call.isPublish();
         if (isPublish && pause != null) {
             pause.deferred.add(call);
+        } else if (isPublish
+                && call.handoffId() == null
+                && !inFlight.contains(key(call))
+                && supportsHandoffs.getAsBoolean()) {
+            HandoffId id = handoffIds.allocate();
+            proposeHandoff(
+                    new BeginHandoff(call.number(), call.leg(), id.publisher(), id.sequence()));
         } else if (inFlight.add(key(call))) {
             if (isPublish) {
                 publishesInFlight.add(key(call));
@@ -143,6 +162,27 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
                 onResult(call, CallResult.unknown(String.valueOf(failure.getMessage())));
             }
         }
+    }
+
+    private void proposeHandoff(BeginHandoff command) {
+        proposer.accept(command, outcome -> onHandoffOutcome(command, outcome));
+    }
+
+    private synchronized void onHandoffOutcome(
+            BeginHandoff command, Result<GlobalTransaction> outcome) {
+        if (isLeader && !isRecorded(outcome)) {
+            retries.add(() -> proposeHandoff(command));
+        }
+    }
+
+    private synchronized void onStored(HandoffId id) {
+        handoffIds.onSettled(id);
+    }
+
+    private static boolean isRecorded(Result<GlobalTransaction> outcome) {
+        return outcome.isApplied()
+                || outcome.isRejectedAs(Result.Kind.NOT_FOUND)
+                || outcome.isRejectedAs(Result.Kind.CONFLICT);
     }
 
     private static Key key(BranchCall call) {
@@ -160,6 +200,9 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         } else {
             withResult.increment();
         }
+        if (result.kind() == Kind.SUCCESS && call.handoffId() instanceof HandoffId id) {
+            onStored(id);
+        }
         proposeResult(resultCommand(call, result));
     }
 
@@ -171,31 +214,27 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     /// duplicates.
     private synchronized void onProposalOutcome(
             RecordResult command, Result<GlobalTransaction> outcome) {
-        boolean isRecorded =
-                outcome.isApplied()
-                        || outcome.isRejectedAs(Result.Kind.NOT_FOUND)
-                        || outcome.isRejectedAs(Result.Kind.CONFLICT);
-        if (isRecorded || !isLeader) {
+        if (isRecorded(outcome) || !isLeader) {
             Key key = new Key(command.number(), command.leg(), command.attempt());
             inFlight.remove(key);
             if (publishesInFlight.remove(key) && publishesInFlight.isEmpty() && pause != null) {
                 pause.drained.complete(true);
             }
         } else {
-            resultsToRetry.add(command);
+            retries.add(() -> proposeResult(command));
         }
     }
 
-    /// Proposes the queued results again. Called about every 100 ms.
+    /// Proposes the queued commands again. Called about every 100 ms.
     public void tick() {
-        List<RecordResult> batch;
+        List<Runnable> batch;
         synchronized (this) {
-            if (resultsToRetry.isEmpty()) {
+            if (retries.isEmpty()) {
                 return;
             }
-            batch = resultsToRetry;
-            resultsToRetry = new ArrayList<>();
+            batch = retries;
+            retries = new ArrayList<>();
         }
-        batch.forEach(this::proposeResult);
+        batch.forEach(Runnable::run);
     }
 }

@@ -23,8 +23,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Runs the transactions of one raft group on this node: makes their branch calls and fires their
@@ -49,11 +51,14 @@ final class TransactionGroup {
     TransactionGroup(
             Replica<TransactionMachine, TransactionReply> replica,
             BranchCallerRegistry callers,
-            long instanceId) {
-        this.instanceId = instanceId;
+            BooleanSupplier supportsHandoffs,
+            LongSupplier randomIds) {
+        this.instanceId = randomIds.getAsLong();
         this.replica = replica;
         this.machine = replica.machine();
-        this.calls = new InFlightBranchCalls(callers::call, this::submitEnding);
+        this.calls =
+                new InFlightBranchCalls(
+                        callers::call, this::submitEnding, supportsHandoffs, randomIds);
         calls.attach(machine);
         machine.sendCallsTo(calls::dispatch);
     }

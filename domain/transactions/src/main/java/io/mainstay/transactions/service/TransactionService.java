@@ -124,7 +124,10 @@ final class TransactionService {
                 service.perReplica(
                         replica ->
                                 new TransactionGroup(
-                                        replica, callers, platform.random().nextLong()));
+                                        replica,
+                                        callers,
+                                        () -> formatLevel.getAsInt() >= FormatLevel.V0_4,
+                                        () -> platform.random().nextLong()));
         this.affinity = new GroupAffinity(slots, groups);
         this.config = config;
         this.lookup = new TransactionLookup(service, slots, config, platform.clock());

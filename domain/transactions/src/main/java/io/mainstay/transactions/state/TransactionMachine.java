@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.CallHistory;
@@ -27,6 +28,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Archive;
+import io.mainstay.transactions.command.GlobalTransactionCommand.BeginHandoff;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
@@ -73,6 +75,7 @@ public final class TransactionMachine
     private final GlobalTransactionView view;
     private final BlockStore blocks;
     private final OutcomeArchive archive;
+    private final BranchHandoffs handoffs = new BranchHandoffs();
 
     /// Keyed by [GlobalTransaction#dueMs].
     private Timers timers = new Timers(BlockStore.NONE);
@@ -141,6 +144,7 @@ public final class TransactionMachine
             case ReportSaga report -> reportSaga(report, timeMs);
             case Finish finish -> finish(finish, timeMs);
             case RecordResult recorded -> recordResult(recorded, timeMs);
+            case BeginHandoff begin -> beginHandoff(begin, timeMs);
             case FireTimers() -> fireTimers(timeMs);
             case Operate(String gid, OperatorRequest request) -> operate(gid, request, timeMs);
             case Purge(int maxRetained, long beforeMs) -> purge(maxRetained, beforeMs);
@@ -421,6 +425,24 @@ public final class TransactionMachine
         return complete(transition);
     }
 
+    private Applied<TransactionReply> beginHandoff(BeginHandoff begin, long nowMs) {
+        List<Runnable> effects = new ArrayList<>(1);
+        if (view.appliedOpen(begin.number()) instanceof GlobalTransaction found) {
+            HandoffId id = new HandoffId(begin.publisher(), begin.sequence());
+            for (BranchCall call : new TransactionTransition(found, nowMs).pendingCalls()) {
+                if (call.leg() == begin.leg() && handoffs.add(call.number(), call.leg(), id)) {
+                    effects.add(effectOf(call));
+                }
+            }
+        }
+        return new Applied<>(new NotFound(), effects);
+    }
+
+    private Runnable effectOf(BranchCall call) {
+        BranchCall identified = handoffs.withId(call);
+        return () -> calls.accept(identified);
+    }
+
     private Applied<TransactionReply> fireTimers(long nowMs) {
         List<Runnable> effects = new ArrayList<>();
         for (Timer timer : timers.due(nowMs, MAX_TIMERS_PER_COMMAND)) {
@@ -479,13 +501,14 @@ public final class TransactionMachine
         }
         if (old != null && !old.hasEnded() && changed.hasEnded()) {
             history.onEnded(old, changed.status());
+            handoffs.remove(old.number());
         }
         track(changed);
         if (transition.calls().isEmpty()) {
             return Applied.of(new Done(changed));
         }
         List<Runnable> effects = new ArrayList<>(transition.calls().size());
-        transition.calls().forEach(call -> effects.add(() -> calls.accept(call)));
+        transition.calls().forEach(call -> effects.add(effectOf(call)));
         return new Applied<>(new Done(changed), effects);
     }
 
@@ -514,7 +537,10 @@ public final class TransactionMachine
             TransactionTransition transition = new TransactionTransition(each, 0);
             transition
                     .pendingCalls()
-                    .forEach(call -> visitor.visit(call, transition.isNeeded(call)));
+                    .forEach(
+                            call ->
+                                    visitor.visit(
+                                            handoffs.withId(call), transition.isNeeded(call)));
         }
     }
 
@@ -561,7 +587,12 @@ public final class TransactionMachine
 
     private void write(SnapshotSink sink, boolean asHandles) {
         TransactionSnapshot.write(
-                lastNumber, view.applied().sorted(BY_NUMBER).toList(), archive, asHandles, sink);
+                lastNumber,
+                view.applied().sorted(BY_NUMBER).toList(),
+                archive,
+                handoffs,
+                asHandles,
+                sink);
     }
 
     @Override
@@ -579,7 +610,7 @@ public final class TransactionMachine
         ended = new EndedTransactionQueue();
         timers = new Timers(BlockStore.NONE);
         List<GlobalTransaction> retained = new ArrayList<>();
-        lastNumber = TransactionSnapshot.read(version, section, retained, archive);
+        lastNumber = TransactionSnapshot.read(version, section, retained, archive, handoffs);
         blocks.onRestored(archive.handles());
         view.clear();
         history = new CallHistoryBuffer();
@@ -595,7 +626,7 @@ public final class TransactionMachine
 
     @Override
     public int writtenVersion() {
-        if (!archive.isEmpty()) {
+        if (!archive.isEmpty() || !handoffs.isEmpty()) {
             return TransactionSnapshot.VERSION;
         }
         return view.applied().anyMatch(each -> each.mode() == TransactionMode.STATE_MACHINE)

@@ -18,7 +18,7 @@ final class TransactionSnapshot {
     /// The same layout, with transactions of a mode that releases before 0.3.0 do not know.
     static final int WITHOUT_ARCHIVE = 2;
 
-    /// Has the [OutcomeArchive] after the last number. Since format level 6.
+    /// Has the [OutcomeArchive] and [BranchHandoffs] after the last number. Since format level 6.
     static final int VERSION = 3;
 
     /// The size of each write to the sink.
@@ -30,12 +30,14 @@ final class TransactionSnapshot {
             long lastNumber,
             Collection<GlobalTransaction> all,
             OutcomeArchive archive,
+            BranchHandoffs handoffs,
             boolean asHandles,
             SnapshotSink sink) {
         FieldWriter out = new FieldWriter(CHUNK_BYTES);
         out.number(lastNumber);
-        if (!archive.isEmpty()) {
+        if (!archive.isEmpty() || !handoffs.isEmpty()) {
             archive.write(out, () -> sink.writeIfFull(out), asHandles);
+            handoffs.write(out, () -> sink.writeIfFull(out));
         }
         for (GlobalTransaction each : all) {
             GlobalTransaction.CODEC.write(out, each);
@@ -46,12 +48,13 @@ final class TransactionSnapshot {
         sink.write(out.take());
     }
 
-    /// Adds the transactions to `all`, replaces the archive, and returns the last number.
+    /// Adds the transactions to `all`, replaces the other state, and returns the last number.
     static long read(
             int version,
             StoredInput section,
             Collection<GlobalTransaction> all,
-            OutcomeArchive archive) {
+            OutcomeArchive archive,
+            BranchHandoffs handoffs) {
         Check.that(
                 version >= WITHOUT_STATE_MACHINES && version <= VERSION,
                 "Unsupported transaction snapshot version %d",
@@ -59,8 +62,10 @@ final class TransactionSnapshot {
         FieldReader in = new FieldReader(section);
         long lastNumber = in.number();
         archive.clear();
+        handoffs.clear();
         if (version > WITHOUT_ARCHIVE) {
             archive.read(in);
+            handoffs.read(in);
         }
         while (in.hasMore()) {
             all.add(GlobalTransaction.CODEC.read(in));

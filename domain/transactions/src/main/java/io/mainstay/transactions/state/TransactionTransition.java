@@ -371,7 +371,8 @@ final class TransactionTransition {
                 old.policy().headers(),
                 number,
                 leg.attempts(),
-                old.policy().requestMs());
+                old.policy().requestMs(),
+                null);
     }
 
     private String payload(int number) {

@@ -20,6 +20,7 @@ import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
@@ -170,7 +171,12 @@ final class GlobalTransactionWorkload implements SimWorkload {
                                     callerWrapper.apply(
                                             withWorkflows(
                                                     host, replica.id(), branches.callerFor(host))));
-                            TransactionGroup group = new TransactionGroup(replica, callers, 0);
+                            callers.register(
+                                    QueueAddress.SCHEME,
+                                    callerWrapper.apply(branches.callerFor(host)));
+                            TransactionGroup group =
+                                    new TransactionGroup(
+                                            replica, callers, () -> true, host.random()::nextLong);
                             if (resumesCalls) {
                                 group.resumeCalls();
                             }
@@ -283,8 +289,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
                 "0" + (number + 1),
                 "{}",
                 predecessors,
-                BranchLeg.to("sim://do"),
-                BranchLeg.to("sim://undo"));
+                BranchLeg.to(number == 1 ? "queue:///do" : "sim://do"),
+                BranchLeg.to(number == 1 ? "queue:///undo" : "sim://undo"));
     }
 
     @Override

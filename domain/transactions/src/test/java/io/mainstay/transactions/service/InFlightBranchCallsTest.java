@@ -26,7 +26,10 @@ class InFlightBranchCallsTest {
     private final List<Consumer<Result<GlobalTransaction>>> proposed = new ArrayList<>();
     private final InFlightBranchCalls calls =
             new InFlightBranchCalls(
-                    (_, done) -> started.add(done), (_, done) -> proposed.add(done));
+                    (_, done) -> started.add(done),
+                    (_, done) -> proposed.add(done),
+                    () -> false,
+                    () -> 1);
 
     @BeforeEach
     void lead() {
@@ -78,6 +81,7 @@ class InFlightBranchCallsTest {
                         new TreeMap<>(),
                         0,
                         1,
-                        1_000));
+                        1_000,
+                        null));
     }
 }

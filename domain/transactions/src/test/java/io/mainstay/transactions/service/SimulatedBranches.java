@@ -3,6 +3,7 @@ package io.mainstay.transactions.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.BranchOperation;
@@ -39,6 +40,8 @@ final class SimulatedBranches {
     private final Map<String, TransactionStatus> decisions = new HashMap<>();
 
     private final Map<String, TreeMap<String, Rows>> rows = new HashMap<>();
+    private final Map<String, HandoffId> idsByLeg = new HashMap<>();
+    private final Map<HandoffId, String> legsById = new HashMap<>();
     private final boolean barrier;
     long calls;
 
@@ -59,6 +62,9 @@ final class SimulatedBranches {
             public void call(BranchCall call, Consumer<CallResult> done) {
                 calls++;
                 requireDecided(call);
+                if (call.isPublish()) {
+                    requireStableId(call);
+                }
                 int fault = host.random().nextInt(20);
                 long delayNanos = host.random().nextLong(fault == 0 ? 300 * MS : 5 * MS);
                 boolean[] responded = {false};
@@ -134,6 +140,17 @@ final class SimulatedBranches {
             branchRows.backward = true;
         }
         return CallResult.SUCCESS;
+    }
+
+    /// A second id would duplicate the message, and a shared id would lose it.
+    private void requireStableId(BranchCall call) {
+        String leg = call.gid() + "/" + call.leg();
+        HandoffId id = call.handoffId();
+        require(
+                id != null && id.equals(idsByLeg.computeIfAbsent(leg, _ -> id)),
+                "%s was published without its first id",
+                leg);
+        require(leg.equals(legsById.computeIfAbsent(id, _ -> leg)), "%s reuses an id", leg);
     }
 
     private void requireDecided(BranchCall call) {

@@ -45,7 +45,8 @@ class DtmGrpcTest {
                     new TreeMap<>(),
                     1,
                     1,
-                    1_000);
+                    1_000,
+                    null);
 
     private static CallResult callBranch(Vertx vertx, int port) throws Exception {
         GrpcBranchCodec speech = new GrpcBranchCodec();

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredInput;
+import io.mainstay.messaging.message.HandoffIdAllocator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ import java.util.Arrays;
 final class SequenceWindow {
 
     /// The window size in sequences; a power of 2.
-    static final int SIZE = 4_096;
+    static final int SIZE = HandoffIdAllocator.WINDOW;
 
     private static final int WORDS = SIZE / Long.SIZE;
 
