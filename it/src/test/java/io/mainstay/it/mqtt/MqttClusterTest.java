@@ -69,6 +69,8 @@ class MqttClusterTest {
                         cluster.node(1 + id % 3).port("mqtt"),
                         "from" + id);
             }
+            MqttNodeTest.checkTakeoverOrder(
+                    cluster.node(1).port("mqtt"), cluster.node(2).port("mqtt"), "busy");
         }
     }
 

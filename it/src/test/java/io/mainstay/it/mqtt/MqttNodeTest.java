@@ -420,4 +420,60 @@ class MqttNodeTest extends MqttCases {
             return new byte[0];
         }
     }
+
+    @Test
+    void messagesInFlightDuringATakeoverPrecedeTheWill() throws Exception {
+        checkTakeoverOrder(port(), port(), "busy");
+    }
+
+    static void checkTakeoverOrder(int oldPort, int newPort, String prefix) throws Exception {
+        for (int i = 0; i < 10; i++) {
+            String id = prefix + i;
+            try (var watcher = new RawMqttClient(newPort, 4);
+                    var old = new RawMqttClient(oldPort, 4).will(id, "off", 0, false);
+                    var device = new RawMqttClient(newPort, 4)) {
+                watcher.connect("", true);
+                watcher.subscribe(id, 0);
+                old.connect(id, true);
+                Thread publisher = Thread.ofPlatform().start(() -> publishUntilClosed(old, id));
+                String reading = "PUBLISH " + id + " reading q0";
+                expect(watcher, reading);
+                device.connect(id, true);
+                String packet = watcher.next();
+                while (packet.equals(reading)) {
+                    packet = watcher.next();
+                }
+                assertThat(packet).isEqualTo("PUBLISH " + id + " off q0");
+                publisher.join();
+                device.publish(id, "on", 1, false);
+                expect(watcher, "PUBLISH " + id + " on q0");
+            }
+        }
+    }
+
+    private static void publishUntilClosed(RawMqttClient client, String topic) {
+        try {
+            for (int i = 0; i < 5_000; i++) {
+                client.sendPublish(topic, "reading", 0, 0);
+            }
+        } catch (IOException closed) {
+            // The takeover has closed the connection.
+        }
+    }
+
+    @Test
+    void subscriptionAfterATakeoverMissesTheWill() throws Exception {
+        // With an existing binding, a subscription takes effect soonest.
+        subscribed(4, "own-will", 0);
+        for (int i = 0; i < 40; i++) {
+            try (var old = new RawMqttClient(port(), 4).will("own-will", "off", 1, false);
+                    var device = new RawMqttClient(port(), 4)) {
+                old.connect("own-will", true);
+                device.connect("own-will", true);
+                device.subscribe("own-will", 0);
+                device.publish("own-will", "on", 0, false);
+                expect(device, "PUBLISH own-will on q0");
+            }
+        }
+    }
 }

@@ -113,6 +113,7 @@ public record RpcMethod<Q, A>(
         public static final int MQTT_AWAIT_FORWARDED = 218;
         public static final int MQTT_EVICTED = 219;
         public static final int MQTT_READ_STAGED = 217;
+        public static final int MQTT_PREPARE_TAKEOVER = 220;
         public static final int TRAFFIC_PROTOCOLS = 241;
         public static final int TRAFFIC_CONNECTIONS = 242;
         public static final int TRAFFIC_FLOWS = 243;

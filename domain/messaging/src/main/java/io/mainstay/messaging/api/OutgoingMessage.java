@@ -12,6 +12,9 @@ import java.nio.ByteBuffer;
 /// A message to publish, before it is encoded for storage.
 public interface OutgoingMessage {
 
+    /// The max size of the publish commands of a [run][#isInRun].
+    int MAX_RUN_BYTES = 900 << 10;
+
     String exchange();
 
     String routingKey();
@@ -47,6 +50,13 @@ public interface OutgoingMessage {
 
     /// Whether a full queue keeps the message until it has space. A [#handoffId] implies that.
     default boolean parksIfFull() {
+        return false;
+    }
+
+    /// Whether the message belongs to a run: those that a session publishes to one raft group until
+    /// its next flush. A run is one log entry, so no message of it fails while a later one is stored.
+    /// The publisher keeps a run of several messages within [#MAX_RUN_BYTES].
+    default boolean isInRun() {
         return false;
     }
 

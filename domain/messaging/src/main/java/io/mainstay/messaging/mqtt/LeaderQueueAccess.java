@@ -16,6 +16,7 @@ import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.service.MqttQueues;
 import io.mainstay.messaging.mqtt.state.MqttOutbox;
+import io.mainstay.messaging.queue.ingress.RunMessage;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ public final class LeaderQueueAccess implements MqttQueues {
         } else {
             ComposedMessage stored = MqttMessageMapper.toStored(message, clock.wallMs(), id);
             session.publish(
-                    parksIfFull ? stored.parkable() : stored,
+                    new RunMessage(parksIfFull ? stored.parkable() : stored),
                     targets,
                     (_, outcome) -> later.accept(outcome),
                     0);

@@ -7,6 +7,7 @@ import io.mainstay.messaging.client.ClientPublisher;
 import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.SessionChange;
+import io.mainstay.messaging.mqtt.service.MqttStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,17 @@ import java.util.concurrent.CompletableFuture;
 /// A retained or QoS 2 message goes through the replicated outbox, which stores it atomically with the retained value and the packet id. Others go straight to the queues. Only one of the two paths is busy at a time.
 ///
 /// While the outbox has the will or a message of an earlier connection with this client id, all
-/// messages go through it, so that none overtakes them. One that is too large for it waits.
+/// messages go through it, so that none overtakes them. One that is too large for it waits. The same
+/// holds just before a takeover, because the outbox accepts no message after the will.
 public final class MqttReceiver {
     private static final int MAX_BATCH_BYTES = 256 << 10;
     private static final int MAX_PENDING = 4_096;
 
     /// Lets a client disconnect right after a large QoS 0 message that has to wait.
     private static final int CLOSING_CHECKS = 20;
+
+    /// The time after which a prepared takeover counts as failed.
+    private static final long TAKEOVER_TIMEOUT_MS = 10_000;
 
     private static final class Ack {
         final int packetId;
@@ -49,6 +54,8 @@ public final class MqttReceiver {
     private int unacknowledged;
     private boolean isOutboxBusy;
     private boolean followsEarlierConnection;
+    private boolean hasAwaitedWill;
+    private int pendingTakeovers;
 
     /// The outbox sequence of this connection's first message there.
     private long firstSequence = Long.MAX_VALUE;
@@ -61,6 +68,35 @@ public final class MqttReceiver {
 
     void followEarlierConnection() {
         followsEarlierConnection = true;
+    }
+
+    /// See [io.mainstay.messaging.mqtt.service.SessionLog.Holder#prepareTakeover].
+    void prepareTakeover(Runnable done) {
+        pendingTakeovers++;
+        session.transport.executeAfter(TAKEOVER_TIMEOUT_MS, () -> pendingTakeovers--);
+        var _ = session.client.whenIdle().thenRun(done);
+    }
+
+    /// Completes when a new subscription cannot receive the will of an earlier connection. The wait is
+    /// bounded: a will that stays in the outbox for an unavailable queue is routed already.
+    CompletableFuture<Void> awaitEarlierWill() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        pollEarlierWill(1, done);
+        return done;
+    }
+
+    private void pollEarlierWill(long backoffMs, CompletableFuture<Void> done) {
+        if (hasAwaitedWill
+                || !followsEarlierConnection
+                || backoffMs > MqttStore.TAKEOVER_WAIT_MS
+                || session.isClosing()) {
+            hasAwaitedWill = true;
+            done.complete(null);
+        } else {
+            session.transport.executeAfter(
+                    backoffMs,
+                    () -> checkEarlierConnection(() -> pollEarlierWill(2 * backoffMs, done)));
+        }
     }
 
     public void onPublish(int packetId, MqttApplicationMessage message) {
@@ -129,7 +165,9 @@ public final class MqttReceiver {
         while (!isOutboxBusy && !waiting.isEmpty()) {
             MqttApplicationMessage next = waiting.element().message;
             boolean fitsOutbox = next.weight() <= MqttSession.MAX_STORED_MESSAGE_BYTES;
-            if (next.qos() == 2 || next.retain() || (followsEarlierConnection && fitsOutbox)) {
+            if (next.qos() == 2
+                    || next.retain()
+                    || ((followsEarlierConnection || pendingTakeovers > 0) && fitsOutbox)) {
                 isOutboxBusy = true;
                 // Deferred, so that the batch includes the other packets of this read.
                 var _ =
@@ -140,6 +178,10 @@ public final class MqttReceiver {
             } else if (followsEarlierConnection) {
                 isOutboxBusy = true;
                 awaitEarlierConnection(CLOSING_CHECKS);
+            } else if (pendingTakeovers > 0) {
+                isOutboxBusy = true;
+                session.transport.executeAfter(
+                        MqttSession.RETRY_MS, () -> retry(List.of(), this::endBatch));
             } else {
                 publishDirectly(take());
             }

@@ -14,6 +14,7 @@ import io.mainstay.messaging.mqtt.command.ChangeResult;
 import io.mainstay.messaging.mqtt.command.SessionChange;
 import io.mainstay.messaging.mqtt.command.VhostId;
 import io.mainstay.messaging.mqtt.rules.MqttTopics;
+import io.mainstay.messaging.mqtt.service.MqttStore;
 import io.mainstay.messaging.mqtt.service.SessionLog;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 
@@ -91,8 +92,20 @@ public final class MqttSession {
         this.clientId = clientId;
         this.receiveMaximum = receiveMaximum;
         this.vhost = new VhostId(client.vhostName(), client.vhost().incarnation());
-        this.connection =
-                service.store.log().register(cause -> transport.execute(() -> onEvicted(cause)));
+        this.connection = service.store.log().register(new LogHolder());
+    }
+
+    /// Moves the calls of the session log to the event loop.
+    private final class LogHolder implements SessionLog.Holder {
+        @Override
+        public void onEvicted(SessionLog.Eviction cause) {
+            transport.execute(() -> MqttSession.this.onEvicted(cause));
+        }
+
+        @Override
+        public void prepareTakeover(Runnable done) {
+            transport.execute(() -> receiver().prepareTakeover(done));
+        }
     }
 
     public static boolean isValidClientId(String clientId) {
@@ -118,20 +131,24 @@ public final class MqttSession {
             willTopic = will.message.topic();
         }
         client.permissions().allowMqttQueues();
-        return request(
-                        new SessionChange.Connect(
-                                vhost,
-                                clientId,
-                                client.user().name(),
-                                client.permissions().isUnrestricted(),
-                                cleanStart,
-                                expirySeconds * 1000,
-                                will == null
-                                        ? null
-                                        : new SessionChange.Will(
-                                                will.message,
-                                                will.delaySeconds * 1000,
-                                                will.ttlMs)))
+        var connect =
+                new SessionChange.Connect(
+                        vhost,
+                        clientId,
+                        client.user().name(),
+                        client.permissions().isUnrestricted(),
+                        cleanStart,
+                        expirySeconds * 1000,
+                        will == null
+                                ? null
+                                : new SessionChange.Will(
+                                        will.message, will.delaySeconds * 1000, will.ttlMs));
+        return prepareTakeover(connect)
+                .thenCompose(
+                        _ ->
+                                isClosing
+                                        ? CompletableFuture.failedFuture(lostError())
+                                        : request(connect))
                 .thenCompose(
                         values -> {
                             id = values.getFirst();
@@ -153,6 +170,22 @@ public final class MqttSession {
                                 discardWill();
                             }
                         });
+    }
+
+    /// Waits for the messages that an old connection has in flight, so that they precede its will.
+    private CompletableFuture<Void> prepareTakeover(SessionChange.Connect connect) {
+        if (!service.hasFormatLevel6.getAsBoolean()) {
+            return completedFuture(null);
+        }
+        CompletableFuture<Void> prepared = new CompletableFuture<>();
+        transport.executeAfter(MqttStore.TAKEOVER_WAIT_MS, () -> prepared.complete(null));
+        service.store.prepareTakeover(
+                new MqttMachine.TakeoverRequest(
+                        new MqttMachine.SessionName(vhost, clientId),
+                        connect.user(),
+                        connect.mayTakeOver()),
+                () -> transport.execute(() -> prepared.complete(null)));
+        return prepared;
     }
 
     /// Returns whether the outbox may have messages of this client id below the sequence. Never fails.
@@ -245,6 +278,8 @@ public final class MqttSession {
     public CompletableFuture<Void> subscribe(Subscription subscription) {
         isPaused = true;
         return afterPublishes()
+                .thenCompose(
+                        _ -> receiver == null ? completedFuture(null) : receiver.awaitEarlierWill())
                 .thenCompose(
                         _ ->
                                 isClosing

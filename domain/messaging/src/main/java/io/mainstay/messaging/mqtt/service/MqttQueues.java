@@ -31,6 +31,7 @@ public interface MqttQueues {
             boolean parksIfFull,
             Consumer<QueueSession.PublishOutcome> done);
 
+    /// Ends a [run][io.mainstay.messaging.api.OutgoingMessage#isInRun] for each raft group.
     void flush();
 
     /// Returns the queues that were declared for sessions and shared subscriptions, by owner.

@@ -20,8 +20,10 @@ import io.mainstay.messaging.mqtt.command.BatchReply;
 import io.mainstay.messaging.mqtt.command.LoggedMessage;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
+import io.mainstay.messaging.mqtt.state.MqttMachine.ConnectionId;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionContents;
 import io.mainstay.messaging.mqtt.state.MqttMachine.SessionName;
+import io.mainstay.messaging.mqtt.state.MqttMachine.TakeoverRequest;
 import io.mainstay.messaging.mqtt.state.RetainedStore.Page;
 import io.mainstay.messaging.mqtt.state.RetainedStore.PageRequest;
 import io.mainstay.platform.Platform;
@@ -68,6 +70,23 @@ public final class MqttStore implements AutoCloseable {
                     FieldCodec.LONG,
                     MqttMachine::firstInOutbox);
 
+    static final Query<MqttMachine, TakeoverRequest, List<ConnectionId>> EVICTED_BY =
+            new Query<>(
+                    MachineId.MQTT,
+                    6,
+                    FieldCodec.of(TakeoverRequest.class),
+                    FieldCodec.of(ConnectionId.class).list(),
+                    MqttMachine::evictedBy);
+
+    /// The max time that a takeover waits for the publishes of the old connection.
+    public static final int TAKEOVER_WAIT_MS = 2_000;
+
+    static final RpcMethod<Long, Boolean> PREPARE_TAKEOVER =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MQTT_PREPARE_TAKEOVER,
+                    TAKEOVER_WAIT_MS,
+                    FieldCodec.LONG,
+                    RpcMethod.ACK);
     static final RpcMethod<List<Long>, List<Long>> AWAIT_FORWARDED =
             new RpcMethod<>(
                     RpcMethod.Numbers.MQTT_AWAIT_FORWARDED,
@@ -93,6 +112,7 @@ public final class MqttStore implements AutoCloseable {
     private final ReplicatedService<MqttMachine, BatchReply> service;
     private final LeaderCalls leaderCalls;
     private final SessionLog log;
+    private final PeerRpc rpc;
     private volatile @Nullable MqttLeader leader;
 
     /// Defines the state machine, which must happen before the raft groups start.
@@ -103,6 +123,7 @@ public final class MqttStore implements AutoCloseable {
                 .query(SESSION)
                 .query(RETAINED)
                 .query(FIRST_IN_OUTBOX)
+                .query(EVICTED_BY)
                 .query(MqttAdminService.SESSIONS)
                 .query(MqttAdminService.RETAINED)
                 .build();
@@ -129,6 +150,7 @@ public final class MqttStore implements AutoCloseable {
             MqttQueues queues,
             LongSupplier limitBytes) {
         this.service = service;
+        this.rpc = rpc;
         this.leaderCalls = runtime.leaderCalls();
         this.log =
                 new SessionLog(
@@ -138,6 +160,9 @@ public final class MqttStore implements AutoCloseable {
                         this::write);
         service.start(runtime);
         runtime.every(SessionLog.TICK, log::tick);
+        rpc.serve(
+                PREPARE_TAKEOVER,
+                (_, connection, done) -> log.prepareTakeover(connection, () -> done.accept(true)));
         rpc.serve(
                 EVICTED,
                 (_, _, done) -> {
@@ -211,6 +236,25 @@ public final class MqttStore implements AutoCloseable {
     /// Reads [MqttMachine#firstInOutbox]. Requires format level 6.
     public void readFirstInOutbox(SessionName name, Consumer<Result<Long>> done) {
         service.read(GROUP, FIRST_IN_OUTBOX, name, done);
+    }
+
+    /// Calls [SessionLog.Holder#prepareTakeover] on the session's connection, at any node. Requires
+    /// format level 6.
+    ///
+    /// @param done also runs after a failure. A connection of this node has no timeout
+    public void prepareTakeover(TakeoverRequest request, Runnable done) {
+        service.read(
+                GROUP,
+                EVICTED_BY,
+                request,
+                result -> {
+                    if (result instanceof Result.Applied(var evicted) && !evicted.isEmpty()) {
+                        ConnectionId old = evicted.getFirst();
+                        rpc.call(old.node(), PREPARE_TAKEOVER, old.connection(), _ -> done.run());
+                    } else {
+                        done.run();
+                    }
+                });
     }
 
     public void readStaged(LoggedMessage location, Consumer<Result<MqttApplicationMessage>> done) {

@@ -1,10 +1,13 @@
 package io.mainstay.messaging.mqtt.service;
 
+import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.message.MqttApplicationMessage;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.mqtt.command.MqttCommand;
 import io.mainstay.messaging.mqtt.state.MqttMachine;
 import io.mainstay.messaging.mqtt.state.MqttOutbox;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +22,11 @@ import java.util.function.Consumer;
 
 /// Publishes the outbox to the queues during one leader's term. Confined to the leader's thread.
 ///
-/// A message carries its outbox sequence as a [PublishId], so a queue stores it once, however often leaders repeat it. A queue counts sequences far below its highest as stored. Each raft group therefore gets its messages in order, one short run of sequences at a time. A group without a leader delays only its own messages.
+/// A message carries its outbox sequence as a [PublishId], so a queue stores it once, however often leaders repeat it. A queue counts sequences far below its highest as stored. Each raft group therefore gets its messages in order, one short run of sequences at a time. A run is one log entry, so a failure cannot reorder it. A group without a leader delays only its own messages.
 final class OutboxForwarder {
     /// Less than the queues' deduplication window.
     private static final int MAX_RUN = 2_048;
 
-    private static final int MAX_RUN_BYTES = 4 << 20;
     private static final int MAX_ROUTED_TARGETS = 200_000;
 
     private static final class Message {
@@ -40,7 +42,15 @@ final class OutboxForwarder {
     }
 
     /// @param queues all in one raft group
-    private record Part(Message message, List<Long> queues) {}
+    private record Part(Message message, List<Long> queues) {
+        /// The topic and the properties may be stored twice: as they are, and mapped to AMQP.
+        long maxCommandBytes() {
+            MqttApplicationMessage content = message.entry.message();
+            return 2L * content.weight()
+                    - content.payload().length
+                    + QueueCommandCodec.publishHeaderBytes(queues.size());
+        }
+    }
 
     private static final class GroupBacklog {
         final TreeMap<Long, Part> parts = new TreeMap<>();
@@ -91,7 +101,6 @@ final class OutboxForwarder {
             route(unrouted.remove());
         }
         backlogs.values().forEach(this::sendRun);
-        queues.flush();
         onProgress.run();
     }
 
@@ -119,6 +128,10 @@ final class OutboxForwarder {
         long bytes = 0;
         for (Part part : backlog.parts.headMap(backlog.parts.firstKey() + MAX_RUN).values()) {
             MqttOutbox.Entry entry = part.message.entry;
+            bytes += part.maxCommandBytes();
+            if (bytes > OutgoingMessage.MAX_RUN_BYTES && backlog.inFlight > 0) {
+                break;
+            }
             backlog.inFlight++;
             queues.publish(
                     entry.message(),
@@ -126,11 +139,8 @@ final class OutboxForwarder {
                     part.queues,
                     part.message.parksIfFull,
                     outcome -> onOutcome(backlog, part, outcome));
-            bytes += entry.message().weight();
-            if (bytes >= MAX_RUN_BYTES) {
-                break;
-            }
         }
+        queues.flush();
     }
 
     private void onOutcome(GroupBacklog backlog, Part part, PublishOutcome outcome) {

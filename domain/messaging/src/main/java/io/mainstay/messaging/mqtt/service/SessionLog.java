@@ -34,6 +34,11 @@ public final class SessionLog {
     /// A connection that holds a session.
     public interface Holder {
         void onEvicted(Eviction cause);
+
+        /// Stops publishing directly to queues, and runs `done` when no such publish is in flight.
+        default void prepareTakeover(Runnable done) {
+            done.run();
+        }
     }
 
     /// The cause of a connection losing its session.
@@ -94,6 +99,18 @@ public final class SessionLog {
             waiting.add(new Pending(new MqttCommand.Operation(connection, change), done));
         }
         send(nextFlight());
+    }
+
+    void prepareTakeover(long connection, Runnable done) {
+        Holder holder;
+        synchronized (this) {
+            holder = holders.get(connection);
+        }
+        if (holder == null) {
+            done.run();
+        } else {
+            holder.prepareTakeover(done);
+        }
     }
 
     /// Sends a batch soon, to learn of evicted connections.

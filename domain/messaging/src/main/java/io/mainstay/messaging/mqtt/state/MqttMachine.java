@@ -66,6 +66,13 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     @Encoded
     public record SessionName(VhostId vhost, String clientId) {}
 
+    /// @param mayTakeOver whether the user may resume or replace the session of another user
+    @Encoded
+    public record TakeoverRequest(SessionName session, String user, boolean mayTakeOver) {}
+
+    @Encoded
+    public record ConnectionId(int node, long connection) {}
+
     @Encoded
     public record ListRequest(VhostId vhost, MqttAdmin.NameRange range) {}
 
@@ -297,6 +304,17 @@ public final class MqttMachine extends SmallMachine<MqttCommand, BatchReply> {
     /// that has ended, or `Long.MAX_VALUE`.
     public long firstInOutbox(SessionName name) {
         return state.outbox.firstSequence(new VhostKey(name.vhost, name.clientId));
+    }
+
+    /// Returns the connection that the takeover would close, if there is one.
+    public List<ConnectionId> evictedBy(TakeoverRequest request) {
+        StoredSession session =
+                state.sessions.get(new VhostKey(request.session.vhost, request.session.clientId));
+        return session != null
+                        && session.node != StoredSession.OFFLINE
+                        && (request.mayTakeOver || session.user.equals(request.user))
+                ? List.of(new ConnectionId(session.node, session.connection))
+                : List.of();
     }
 
     public OutboxTail outboxAfter(long sequence) {

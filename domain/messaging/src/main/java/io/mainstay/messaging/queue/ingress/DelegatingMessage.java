@@ -72,4 +72,9 @@ interface DelegatingMessage extends OutgoingMessage {
     default void copyBody(ByteBuffer target) {
         message().copyBody(target);
     }
+
+    @Override
+    default boolean isInRun() {
+        return message().isInRun();
+    }
 }

@@ -182,6 +182,16 @@ public final class QueueIngress {
         return bytes;
     }
 
+    /// Runs calls of [#publish] so that they share a proposal, unless they exceed the limit of a run.
+    void publishInOneBatch(int bytes, List<Runnable> publishes) {
+        synchronized (lock) {
+            if (bytes <= OutgoingMessage.MAX_RUN_BYTES) {
+                batchWithSpace(bytes);
+            }
+            publishes.forEach(Runnable::run);
+        }
+    }
+
     /// Adds a command without a message to the open batch. Unlike [#proposeControl], this reaches
     /// the leader on any node.
     void submit(

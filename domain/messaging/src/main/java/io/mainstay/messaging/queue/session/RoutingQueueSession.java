@@ -3,6 +3,7 @@ package io.mainstay.messaging.queue.session;
 import io.mainstay.common.Result;
 import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryPool;
+import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.MessagingError;
@@ -18,6 +19,7 @@ import io.mainstay.messaging.queue.command.ParkingMarker;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
 import io.mainstay.messaging.queue.ingress.CommitCommandSender;
 import io.mainstay.messaging.queue.ingress.DowngradedMessage;
+import io.mainstay.messaging.queue.ingress.PublishRun;
 import io.mainstay.messaging.queue.ingress.PublishSink;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
@@ -82,6 +84,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         final QueueIngress ingress;
         final LeaderSession leader;
         boolean unflushed;
+        @Nullable PublishRun run;
 
         GroupRoute(QueueIngress ingress, LeaderSession leader) {
             this.ingress = ingress;
@@ -154,15 +157,19 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
             targets = ParkingMarker.append(targets);
         }
 
-        int bytes =
-                route.ingress.publish(
-                        DowngradedMessage.ifNeeded(message, formatLevel),
-                        sharedBody,
-                        targets,
-                        PublishTargets.durability(message, queues),
-                        this,
-                        listener,
-                        sequence);
+        OutgoingMessage supported = DowngradedMessage.ifNeeded(message, formatLevel);
+        Durability durability = PublishTargets.durability(message, queues);
+        int bytes;
+        if (message.isInRun()) {
+            if (route.run == null) {
+                route.run = new PublishRun(route.ingress, this);
+            }
+            bytes = route.run.add(supported, targets, durability, listener, sequence);
+        } else {
+            bytes =
+                    route.ingress.publish(
+                            supported, sharedBody, targets, durability, this, listener, sequence);
+        }
         countInFlight(bytes + OVERHEAD_BYTES);
     }
 
@@ -188,6 +195,10 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
             GroupRoute route = routes.get(i);
             if (route.unflushed) {
                 route.unflushed = false;
+                if (route.run instanceof PublishRun run) {
+                    route.run = null;
+                    run.submit();
+                }
                 route.ingress.flush();
             }
         }

@@ -133,7 +133,7 @@ final class MqttWorkload implements SimWorkload {
                     boolean moves = !isHealed() && host.random().nextInt(10) == 0;
                     if (device.number <= lastNumber
                             && (device.link == null || !device.link.host.isAlive() || moves)) {
-                        new Link(device, host, store, loop).connect();
+                        new Link(device, host, store, loop).takeOver();
                     }
                 });
     }
@@ -175,8 +175,15 @@ final class MqttWorkload implements SimWorkload {
             this.connection = store.log().register(_ -> loop.execute(this::close));
         }
 
-        void connect() {
+        void takeOver() {
             device.link = this;
+            store.prepareTakeover(
+                    new MqttMachine.TakeoverRequest(
+                            new MqttMachine.SessionName(VHOST, device.id), "user", false),
+                    () -> loop.execute(device.link == this ? this::connect : this::close));
+        }
+
+        void connect() {
             String will = "will " + ++links;
             write(
                     new SessionChange.Connect(

@@ -48,6 +48,9 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     /// The proposed commands other than publishes.
     final List<QueueCommand> controlCommands = new ArrayList<>();
 
+    /// The number of commands in each proposal.
+    final List<Integer> proposalSizes = new ArrayList<>();
+
     /// The callbacks of pending deletions. Running one completes its deletion.
     final List<Runnable> pendingDeletions = new ArrayList<>();
 
@@ -113,6 +116,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     @Override
     public void propose(Proposal proposal) {
+        proposalSizes.add(proposal.count());
         proposal.completion()
                 .onComplete(
                         new ProposalOutcome.Rejected(
