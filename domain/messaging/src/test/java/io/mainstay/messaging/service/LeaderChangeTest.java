@@ -15,6 +15,7 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 
 import org.junit.jupiter.api.AfterEach;
@@ -293,5 +294,72 @@ class LeaderChangeTest {
                         first.close();
                     }
                 });
+    }
+
+    /// The old leader has paused its dead letters for the transfer, so its log has no trace of the rejects.
+    @Test
+    void rejectsBeforeATransferAreDeadLetteredAlsoIfTheQueueIsDeleted() throws Exception {
+        nodes.promoteAllToVoters();
+        MessagingTestNode first = nodes.node(1);
+        QueueView dead = first.declare("dead");
+        QueueSession session = first.messaging.openSession(eventLoop, "client");
+        var spec = new ConsumerSpec("tag", false, false, 0, 0, null, new StreamOffset.Next());
+        eventLoop.execute(() -> session.consume(dead, spec, new RecordingListener()));
+        for (int leader = 1; leader <= 2; leader++) {
+            QueueView queue =
+                    first.declare(
+                            "work" + leader,
+                            FieldTable.EMPTY
+                                    .with("x-dead-letter-exchange", "")
+                                    .with("x-dead-letter-routing-key", "dead"));
+            long number = leader;
+            CompletableFuture<Runnable> reject = new CompletableFuture<>();
+            var listener =
+                    new RecordingListener() {
+                        @Override
+                        public void onDelivery(QueueConsumer consumer, Delivery delivery) {
+                            long sequence = delivery.sequence();
+                            if (!reject.complete(
+                                    () -> consumer.settle(sequence, sequence, Settlement.REJECT))) {
+                                problems.add("a rejected message was redelivered");
+                            }
+                        }
+
+                        @Override
+                        public void onCancelled(QueueConsumer consumer, String reason) {}
+                    };
+            eventLoop.execute(
+                    () -> {
+                        session.consume(queue, spec, listener);
+                        publish(session, queue, number);
+                    });
+            await().atMost(TIMEOUT).until(reject::isDone);
+            await().atMost(TIMEOUT)
+                    .until(
+                            nodes.node(leader).messaging.dispatcher(queue.group()).prepareTransfer()
+                                    ::isDone);
+
+            CompletableFuture<QueueSession.CountOutcome> deleted = new CompletableFuture<>();
+            CompletableFuture<Object> handled = new CompletableFuture<>();
+            eventLoop.execute(
+                    () -> {
+                        reject.join().run();
+                        if (number == 2) {
+                            session.delete(queue, false, false, deleted::complete);
+                        }
+                        session.inspect(queue, handled::complete, handled::complete);
+                    });
+            handled.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            nodes.transferLeadershipTo(leader + 1);
+
+            await().atMost(TIMEOUT).until(() -> received.contains(number) || !problems.isEmpty());
+            assertThat(problems).isEmpty();
+            if (number == 2) {
+                assertThat(deleted)
+                        .succeedsWithin(TIMEOUT)
+                        .isInstanceOf(QueueSession.CountOutcome.Done.class);
+            }
+        }
+        assertThat(received).containsExactly(1L, 2L);
     }
 }

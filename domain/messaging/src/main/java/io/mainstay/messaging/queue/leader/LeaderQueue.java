@@ -46,6 +46,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private final UnackedMessages unacked;
     private final DeliveryOwnership ownership;
     final DeliveryLocks locks;
+    final DeletionBarrier deletionBarrier;
     final @Nullable DuplicateFilter filter;
 
     /// The return counts of messages that were requeued under this leader.
@@ -75,6 +76,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     LeaderQueue(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
+        this.deletionBarrier = new DeletionBarrier(dispatcher);
         this.unacked = new UnackedMessages(dispatcher, this);
         this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
         this.annotations = new ConsumerAnnotations(dispatcher.memory(), this::displayName);
@@ -197,6 +199,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             remove(sequence);
             dispatcher.flushSettlements();
         } else {
+            deletionBarrier.add(sequence, reason);
             deadLetters.add(sequence, reason, hasJmsFallback);
         }
     }
@@ -209,6 +212,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     private void forget(long sequence) {
         annotations.remove(sequence);
+        deletionBarrier.remove(sequence);
         if (filter != null) {
             filter.onRemoved(sequence);
         }
@@ -227,6 +231,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     /// Records a message that cannot be read. It remains until the queue is purged.
     void markUnreadable(long sequence) {
         unreadable.add(sequence);
+        deletionBarrier.remove(sequence);
     }
 
     /// Returns a message's index entry and caches it. Each iteration needs the head entry, whose
@@ -482,6 +487,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     void release(long sequence, boolean isUnseen) {
+        deletionBarrier.remove(sequence);
         ReadyMessages messages = makeReady(sequence);
         if (isUnseen) {
             messages.markUnseen(sequence);
@@ -550,6 +556,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         state = null;
         cachedEntry = null;
         detachAllSessions();
+        deletionBarrier.close();
     }
 
     boolean isClosed() {

@@ -206,10 +206,27 @@ public final class LocalQueueSession implements LeaderSession {
     @Override
     public void checkDelete(
             QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        checkDelete(queue, ifUnused, ifEmpty, null, done);
+    }
+
+    /// @param awaited the queue whose [DeletionBarrier] this request has passed
+    private void checkDelete(
+            QueueView queue,
+            boolean ifUnused,
+            boolean ifEmpty,
+            @Nullable LeaderQueue awaited,
+            Consumer<CountOutcome> done) {
         requestAfterForwarding(
                 queue,
                 target -> {
                     String problem = target.deleteBlocker(ifUnused, ifEmpty);
+                    if (problem.isEmpty()
+                            && target instanceof LeaderQueue source
+                            && source != awaited
+                            && source.deletionBarrier.await(
+                                    () -> checkDelete(queue, ifUnused, ifEmpty, source, done))) {
+                        return;
+                    }
                     CountOutcome outcome =
                             problem.isEmpty()
                                     ? new CountOutcome.Done(target.stats().ready())

@@ -25,6 +25,22 @@ final class QueueAutoDeleter {
             return false;
         }
         pending = true;
+        if (!queue.deletionBarrier.await(() -> onDeadLettersStored(stillDue, onAttempted))) {
+            delete(stillDue, onAttempted);
+        }
+        return true;
+    }
+
+    private void onDeadLettersStored(BooleanSupplier stillDue, Runnable onAttempted) {
+        if (!queue.isClosed() && stillDue.getAsBoolean()) {
+            delete(stillDue, onAttempted);
+        } else {
+            pending = false;
+            onAttempted.run();
+        }
+    }
+
+    private void delete(BooleanSupplier stillDue, Runnable onAttempted) {
         dispatcher.deleteQueue(
                 queue.view,
                 () -> {
@@ -32,7 +48,6 @@ final class QueueAutoDeleter {
                     dispatcher.runAt(dispatcher.nowMs() + RETRY_BACKOFF_MS, () -> retry(stillDue));
                 },
                 onAttempted);
-        return true;
     }
 
     private void retry(BooleanSupplier stillDue) {

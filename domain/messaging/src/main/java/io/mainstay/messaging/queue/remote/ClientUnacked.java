@@ -25,6 +25,7 @@ final class ClientUnacked {
     private static final long[] NONE = {};
 
     private final NumberRanges unacked = new NumberRanges();
+    final RecentRejects rejects = new RecentRejects();
 
     /// Acked ranges, as pairs of first and last sequence.
     private final ArrayDeque<long[]> recentAcks = new ArrayDeque<>(2);
@@ -69,6 +70,10 @@ final class ClientUnacked {
         long[] settled = removed.stream().mapToLong(Long::longValue).toArray();
         if (settlement == Settlement.ACK) {
             rememberAcks(settled);
+        } else {
+            for (int i = 0; i < settled.length; i += 2) {
+                rejects.add(settled[i], settled[i + 1], settlement);
+            }
         }
         return settled;
     }

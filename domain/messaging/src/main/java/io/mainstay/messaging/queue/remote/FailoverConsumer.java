@@ -69,6 +69,10 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
         this.delegate = subscribeLocally.apply(this);
     }
 
+    RecentRejects rejects() {
+        return unacked.rejects();
+    }
+
     QueueConsumer delegate() {
         return delegate;
     }

@@ -147,7 +147,11 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
     @Override
     public void release(FailoverConsumer consumer) {
-        consumers.remove(consumer);
+        if (consumers.remove(consumer)
+                && consumer.queue().type() != QueueView.Type.STREAM
+                && !consumer.rejects().isEmpty()) {
+            unackedGets.open(consumer.queue().id()).rejects().addAll(consumer.rejects());
+        }
     }
 
     @Override

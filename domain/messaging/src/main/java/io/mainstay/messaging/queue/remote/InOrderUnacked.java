@@ -49,6 +49,8 @@ final class InOrderUnacked {
             long settled = inOrder.pollLong();
             if (settlement == Settlement.ACK) {
                 fallback.recordAck(settled, settled);
+            } else {
+                rejects().add(settled, settled, settlement);
             }
         }
     }
@@ -59,5 +61,9 @@ final class InOrderUnacked {
             fallback.add(inOrder.pollLong());
         }
         return fallback;
+    }
+
+    RecentRejects rejects() {
+        return fallback.rejects;
     }
 }

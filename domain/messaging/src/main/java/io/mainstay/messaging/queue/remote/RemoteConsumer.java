@@ -91,6 +91,10 @@ final class RemoteConsumer implements QueueConsumer {
     /// @param resumePoint see [SessionResponse.Subscribed]
     record PriorState(ClientUnacked unacked, long resumePoint, boolean cancelled) {}
 
+    RecentRejects rejects() {
+        return unacked.rejects;
+    }
+
     long number() {
         return number;
     }

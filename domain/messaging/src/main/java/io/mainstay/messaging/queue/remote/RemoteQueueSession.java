@@ -147,7 +147,10 @@ final class RemoteQueueSession
     }
 
     private void forget(long consumer) {
-        if (consumers.remove(consumer) != null) {
+        if (consumers.remove(consumer) instanceof RemoteConsumer removed) {
+            if (hasRejects(removed)) {
+                unackedGets.open(removed.queue().id()).rejects.addAll(removed.rejects());
+            }
             channel.send(new SessionRequest.Forget(consumer));
         }
     }
@@ -345,8 +348,12 @@ final class RemoteQueueSession
     @Override
     public void onOpened() {
         consumers.values().forEach(RemoteConsumer::subscribe);
+        consumers.values().stream()
+                .filter(RemoteQueueSession::hasRejects)
+                .forEach(each -> each.rejects().repeat(each.queue().id(), channel::send));
         unackedGets.forEach(
                 (queue, unacked) -> {
+                    unacked.rejects.repeat(queue, channel::send);
                     if (!unacked.isEmpty()) {
                         channel.send(
                                 new SessionRequest.RestoreUnacked(queue, unacked.unackedRanges()));
@@ -360,7 +367,11 @@ final class RemoteQueueSession
                 });
     }
 
-    private static long[] expandRanges(long[] ranges) {
+    private static boolean hasRejects(RemoteConsumer consumer) {
+        return consumer.queue().type() != QueueView.Type.STREAM && !consumer.rejects().isEmpty();
+    }
+
+    static long[] expandRanges(long[] ranges) {
         LongStream.Builder all = LongStream.builder();
         for (int i = 0; i < ranges.length; i += 2) {
             LongStream.rangeClosed(ranges[i], ranges[i + 1]).forEach(all);
