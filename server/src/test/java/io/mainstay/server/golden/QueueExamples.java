@@ -1,5 +1,7 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.CommitId;
 import io.mainstay.messaging.queue.command.ParkingMarker;
@@ -23,6 +25,10 @@ final class QueueExamples {
                             "outbox",
                             PublishId.withGapTracking("outbox", 10_000).sequence(),
                             new QueueCommand.Publish(0, 14, 4, -1, new long[] {9, 0})),
+                    new QueueCommand.Annotate(
+                            9,
+                            0,
+                            FieldTableCodec.encode(FieldTable.EMPTY.with("x-opt-reason", "busy"))),
                     new QueueCommand.Open(9, 1, -1),
                     new QueueCommand.Publish(0, 14, 4, -1, ParkingMarker.append(new long[] {9, 0})),
                     new QueueCommand.KeepRejected(9, true),

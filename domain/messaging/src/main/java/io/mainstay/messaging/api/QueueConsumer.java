@@ -33,8 +33,8 @@ public interface QueueConsumer {
     /// @param ranges the first and last sequence of each range
     void settle(long[] ranges, Settlement settlement);
 
-    /// Adds headers to an unacked message, for its later deliveries and its dead letter. Only the
-    /// queue's current leader keeps them. Has no effect on a stream. Needs format level 6.
+    /// Adds headers to an unacked message, for its later deliveries and its dead letter. Has no
+    /// effect on a stream. Needs format level 6.
     default void annotate(long sequence, FieldTable headers) {}
 
     /// Allows a [credited][ConsumerOptions#credited] consumer this many deliveries beyond those that its listener has received. Replaces the earlier credit, and abandons a pending drain. After a reduction, deliveries that are already in transit still arrive. May be called before the subscription is established.

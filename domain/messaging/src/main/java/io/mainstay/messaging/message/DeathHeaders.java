@@ -11,6 +11,9 @@ public final class DeathHeaders {
 
     private static final String X_DEATH = "x-death";
 
+    /// The field with the time of the latest death, if there were several. `time` has the first.
+    public static final String LAST_TIME = "last-time";
+
     private DeathHeaders() {}
 
     /// @param expiration the message's original `expiration` property; empty if it had none
@@ -28,15 +31,19 @@ public final class DeathHeaders {
         List<FieldTable> before = deaths(headers);
         List<Object> after = new ArrayList<>();
         long count = 1;
+        long firstSeconds = death.timeMs / 1000;
         for (FieldTable entry : before) {
             if (death.queue.equals(entry.get("queue"))
                     && death.reason.headerValue().equals(entry.get("reason"))) {
                 count = entry.get("count") instanceof Number number ? number.longValue() + 1 : 2;
+                if (entry.get("time") instanceof FieldValue.Timestamp(long seconds)) {
+                    firstSeconds = seconds;
+                }
             } else {
                 after.add(entry);
             }
         }
-        after.addFirst(toTable(death, count));
+        after.addFirst(toTable(death, count, firstSeconds));
         all.put(X_DEATH, after);
         all.putIfAbsent("x-first-death-reason", death.reason.headerValue());
         all.putIfAbsent("x-first-death-queue", death.queue);
@@ -47,12 +54,15 @@ public final class DeathHeaders {
         return new FieldTable(all);
     }
 
-    private static FieldTable toTable(Death death, long count) {
+    private static FieldTable toTable(Death death, long count, long firstSeconds) {
         Map<String, Object> table = new LinkedHashMap<>();
         table.put("count", count);
         table.put("reason", death.reason.headerValue());
         table.put("queue", death.queue);
-        table.put("time", new FieldValue.Timestamp(death.timeMs / 1000));
+        table.put("time", new FieldValue.Timestamp(firstSeconds));
+        if (count > 1) {
+            table.put(LAST_TIME, new FieldValue.Timestamp(death.timeMs / 1000));
+        }
         table.put("exchange", death.exchange);
         table.put("routing-keys", List.copyOf(death.routingKeys));
         if (!death.expiration.isEmpty()) {

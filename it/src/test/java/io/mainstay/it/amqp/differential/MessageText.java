@@ -19,7 +19,11 @@ final class MessageText {
 
     /// RabbitMQ 3.10 does not record the last death, and later versions do.
     private static final Set<String> NOT_COMPARED =
-            Set.of("x-last-death-exchange", "x-last-death-queue", "x-last-death-reason");
+            Set.of(
+                    "x-last-death-exchange",
+                    "x-last-death-queue",
+                    "x-last-death-reason",
+                    "last-time");
 
     /// The only header that RabbitMQ 3.10 adds to a quorum queue message that has none.
     private static final Map<String, Object> NO_DELIVERIES = Map.of("x-delivery-count", 0L);

@@ -159,6 +159,11 @@ public sealed interface QueueCommand {
     /// Increments the return count of messages that were requeued after a consumer failed.
     record Return(long queue, long[] sequences) implements QueueCommand {}
 
+    /// Replaces the headers that consumers have added to a message, unless it is settled.
+    ///
+    /// @param table an encoded field table; no bytes to remove the headers
+    record Annotate(long queue, long sequence, byte[] table) implements QueueCommand {}
+
     /// Removes all messages of a stream below the offset `upTo`. Offsets that are already removed
     /// are skipped.
     record Truncate(long queue, long upTo) implements QueueCommand {}

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.message.HandoffId;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.Annotate;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
@@ -62,6 +63,7 @@ import java.util.stream.LongStream;
 /// decide   process (8) | number (8) | raft groups (8 each)
 /// resolve  process (8) | number (8) | committed (8)
 /// abort, forget   process (8) | number (8)
+/// annotate queue (8) | sequence (8) | field table to the end
 /// keep rejected   queue (8) | enabled (8)
 /// purge parked    queue (8) | sequences (8 each)
 /// ```
@@ -105,6 +107,7 @@ public final class QueueCommandCodec {
     private static final byte FORGET_DECISION = 44;
     private static final byte KEEP_REJECTED = 45;
     private static final byte PURGE_PARKED = 46;
+    private static final byte ANNOTATE = 47;
 
     /// The format version of [BeginHandoff] and [Handoff] commands.
     public static final int HANDOFF_VERSION = FormatLevel.V0_4;
@@ -140,6 +143,11 @@ public final class QueueCommandCodec {
             case KeepRejected(long queue, boolean enabled) ->
                     encodeLongs(KEEP_REJECTED, queue, enabled ? 1 : 0);
             case PurgeParked(long queue, long[] upTo) -> encodeLongs(PURGE_PARKED, queue, upTo);
+            case Annotate(long queue, long sequence, byte[] table) ->
+                    ByteBuffer.allocate(1 + 2 * Long.BYTES + table.length)
+                            .put(encodeLongs(ANNOTATE, queue, sequence))
+                            .put(table)
+                            .flip();
             case Delete(long queue) -> encodeLongs(DELETE, queue);
             case Settle(long queue, long[] ranges) -> encodeLongs(SETTLE, queue, ranges);
             case Return(long queue, long[] sequences) -> encodeLongs(RETURN, queue, sequences);
@@ -192,6 +200,7 @@ public final class QueueCommandCodec {
             case Publish publish -> version(publish.targets());
             case PublishChunked publish -> version(publish.targets());
             case Once once when once.id().tracksGaps() -> GAP_TRACKING_VERSION;
+            case Annotate _ -> FormatLevel.V0_4;
             case Guard _ -> FormatLevel.V0_3;
             case Numbered _ -> NUMBERED_VERSION;
             default -> VERSION;
@@ -238,6 +247,7 @@ public final class QueueCommandCodec {
                     case Open open -> 2;
                     case KeepRejected _ -> 1;
                     case PurgeParked purge -> purge.upTo().length;
+                    case Annotate annotate -> 1 + Math.ceilDiv(annotate.table().length, Long.BYTES);
                     case Reserve reserve -> 1;
                     case Truncate truncate -> 1;
                     case Delete delete -> 0;
@@ -336,6 +346,7 @@ public final class QueueCommandCodec {
             case OPEN -> new Open(in.getLong(), in.getLong(), in.getLong());
             case KEEP_REJECTED -> new KeepRejected(in.getLong(), in.getLong() != 0);
             case PURGE_PARKED -> new PurgeParked(in.getLong(), readRemainingLongs(in));
+            case ANNOTATE -> new Annotate(in.getLong(), in.getLong(), readRemainingBytes(in));
             case DELETE -> new Delete(in.getLong());
             case PUBLISH -> decodePublish(in, addressOfBuffer);
             case SETTLE -> new Settle(in.getLong(), readRemainingLongs(in));
@@ -424,5 +435,11 @@ public final class QueueCommandCodec {
             numbers[i] = in.getLong();
         }
         return numbers;
+    }
+
+    private static byte[] readRemainingBytes(ByteBuffer in) {
+        byte[] bytes = new byte[in.remaining()];
+        in.get(bytes);
+        return bytes;
     }
 }

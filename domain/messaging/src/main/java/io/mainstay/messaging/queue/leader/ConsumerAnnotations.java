@@ -1,32 +1,34 @@
 package io.mainstay.messaging.queue.leader;
 
+import static io.mainstay.messaging.queue.state.StoredAnnotations.OVERHEAD_BYTES;
+
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageHeaders;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.QueueMemory;
+import io.mainstay.messaging.queue.state.StoredAnnotations;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
-import java.util.function.Supplier;
 
 /// The headers that consumers have added to a queue's messages. They are merged into deliveries and
-/// dead letters, because a stored message cannot change. They are not replicated. Apply thread only.
+/// dead letters, because a stored message cannot change. A change takes effect here at once, and
+/// reaches [StoredAnnotations] through the log. Apply thread only.
 final class ConsumerAnnotations {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerAnnotations.class);
 
     /// The limit per queue while memory is not short. Beyond it the oldest annotations are dropped.
     private static final long MAX_BYTES = 16 << 20;
 
-    private static final int OVERHEAD_BYTES = 96;
-
     private final QueueMemory memory;
-    private final Supplier<String> queueName;
+    private final LeaderQueue queue;
 
     /// Encoded field tables by sequence, the least recently changed first.
     private final LinkedHashMap<Long, byte[]> tables = new LinkedHashMap<>();
@@ -34,9 +36,14 @@ final class ConsumerAnnotations {
     private long bytes;
     private boolean hasWarned;
 
-    ConsumerAnnotations(QueueMemory memory, Supplier<String> queueName) {
+    ConsumerAnnotations(QueueMemory memory, LeaderQueue queue) {
         this.memory = memory;
-        this.queueName = queueName;
+        this.queue = queue;
+    }
+
+    /// Loads the annotations that earlier leaders have logged.
+    void onTakenOver(StoredAnnotations stored) {
+        stored.forEach(this::put);
     }
 
     void add(long sequence, FieldTable headers) {
@@ -45,12 +52,28 @@ final class ConsumerAnnotations {
             warnOnce();
             return;
         }
-        remove(sequence);
-        tables.put(sequence, merged);
-        charge(merged.length + OVERHEAD_BYTES);
+        put(sequence, merged);
+        log(sequence);
         while (bytes > MAX_BYTES / memory.readAheadDivisor()) {
-            remove(tables.firstEntry().getKey());
+            long oldest = tables.firstEntry().getKey();
+            remove(oldest);
+            log(oldest);
             warnOnce();
+        }
+    }
+
+    private void put(long sequence, byte[] table) {
+        remove(sequence);
+        tables.put(sequence, table);
+        charge(table.length + OVERHEAD_BYTES);
+    }
+
+    /// Logs the message's current annotations. The command has the format level of handoffs.
+    void log(long sequence) {
+        if (queue.dispatcher.context().supportsHandoffs()) {
+            queue.dispatcher.enqueueCommand(
+                    new QueueCommand.Annotate(
+                            queue.view.id(), sequence, tables.getOrDefault(sequence, new byte[0])));
         }
     }
 
@@ -108,7 +131,7 @@ final class ConsumerAnnotations {
             hasWarned = true;
             LOG.warn(
                     "Dropped a consumer's annotations in {}: they exceed the size limit of the message or of the queue",
-                    queueName.get());
+                    queue.displayName());
         }
     }
 }

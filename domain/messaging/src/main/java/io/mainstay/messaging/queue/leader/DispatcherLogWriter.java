@@ -172,6 +172,11 @@ final class DispatcherLogWriter {
                 queue.settlements.restore(settle);
                 settling.add(queue);
             }
+        } else if (command instanceof QueueCommand.Annotate annotate) {
+            // A retry must not overwrite a later change.
+            if (dispatcher.queue(annotate.queue()) instanceof LeaderQueue queue) {
+                queue.annotations.log(annotate.sequence());
+            }
         } else {
             commands.add(command);
         }

@@ -79,7 +79,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         this.deletionBarrier = new DeletionBarrier(dispatcher);
         this.unacked = new UnackedMessages(dispatcher, this);
         this.ownership = new DeliveryOwnership(unacked, consumers, this::takeDelivered);
-        this.annotations = new ConsumerAnnotations(dispatcher.memory(), this::displayName);
+        this.annotations = new ConsumerAnnotations(dispatcher.memory(), this);
         this.filter = DuplicateFilter.of(this, unacked);
         this.locks = new DeliveryLocks(this, unacked, ownership);
         this.gets = new PendingGets(dispatcher, this);
@@ -107,6 +107,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     @Override
     void onTakenOver(QueueState current) {
         super.onTakenOver(current);
+        annotations.onTakenOver(current.annotations());
         if (ready != null) {
             ready.onTakenOver();
             resumeDeadLetters(ready);

@@ -1,12 +1,10 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredInput;
-import io.mainstay.common.StoredLength;
 import io.mainstay.messaging.message.PublishId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -153,12 +151,7 @@ final class PublishDeduplicator {
         out.put(all.size());
         for (SequenceWindow window : all) {
             out.put(window.queue);
-            byte[] name = window.publisher.getBytes(StandardCharsets.UTF_8);
-            out.put(name.length);
-            ByteBuffer padded = ByteBuffer.allocate((name.length + 7) / 8 * 8).put(name).rewind();
-            while (padded.hasRemaining()) {
-                out.put(padded.getLong());
-            }
+            out.putBytes(window.publisher.getBytes(StandardCharsets.UTF_8));
             window.write(out);
         }
     }
@@ -189,11 +182,9 @@ final class PublishDeduplicator {
     void read(StoredInput in) {
         for (long left = in.getLong(); left > 0; left--) {
             long queue = in.getLong();
-            int length = StoredLength.check(in.getLong(), 1, in.remaining());
-            byte[] name = new byte[(length + 7) / 8 * 8];
-            in.get(name);
+            byte[] name = QueueSnapshot.readBytes(in);
             SequenceWindow window =
-                    new SequenceWindow(queue, new String(name, 0, length, StandardCharsets.UTF_8));
+                    new SequenceWindow(queue, new String(name, StandardCharsets.UTF_8));
             window.read(in);
             insert(window);
         }

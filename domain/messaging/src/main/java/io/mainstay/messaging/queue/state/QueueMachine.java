@@ -12,6 +12,7 @@ import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
+import io.mainstay.messaging.queue.command.QueueCommand.Annotate;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -302,6 +304,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             case BeginHandoff begin -> beginHandoff(begin);
             case Settle(long queue, long[] ranges) -> settle(queue, ranges);
             case Return(long queue, long[] sequences) -> countReturns(queue, sequences);
+            case Annotate(long id, long sequence, byte[] table) -> annotate(id, sequence, table);
             case Reserve(long queue, long upTo) -> reserve(queue, upTo);
             case Truncate(long queue, long upTo) -> truncate(queue, upTo);
             case Open(long queue, long rejectLength, long rejectBytes) ->
@@ -391,15 +394,15 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     private Applied<PublishReply> countReturns(long id, long[] sequences) {
-        QueueState queue = queues.get(id);
-        if (queue != null) {
-            for (long sequence : sequences) {
-                PriorityLevel level = queue.levelOf(sequence);
-                long number = MessageSequence.number(sequence);
-                if (level.nextLive(number) == number && number < level.tail) {
-                    level.returnCounts.merge(number, 1, Integer::sum);
-                }
-            }
+        if (queues.get(id) instanceof QueueState queue) {
+            Arrays.stream(sequences).forEach(queue::countReturn);
+        }
+        return STORED;
+    }
+
+    private Applied<PublishReply> annotate(long id, long sequence, byte[] table) {
+        if (queues.get(id) instanceof QueueState queue && queue.contains(sequence)) {
+            queue.annotations().put(sequence, table);
         }
         return STORED;
     }
@@ -433,7 +436,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> delete(long id) {
         QueueState queue = queues.remove(id);
         if (queue != null) {
-            queue.levels.values().forEach(PriorityLevel::drop);
+            queue.drop();
             changes.onQueueDeleted(id);
         }
         DelayedExchangeState delayed = delayedExchanges.remove(id);
@@ -495,7 +498,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public void restore(int version, StoredInput section) {
         transactionApplier.beginEntry();
-        queues.values().forEach(queue -> queue.levels.values().forEach(PriorityLevel::releaseHeap));
+        queues.values().forEach(QueueState::releaseHeap);
         queues.clear();
         chunkedBodies.clear();
         delayedExchanges.clear();
@@ -568,11 +571,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         QueueState queue = queues.get(owner);
         return queue == null
                 ? Long.MAX_VALUE
-                : chunkedBodies.lowestAddressFrom(
-                        queue.levels.values().stream()
-                                .mapToLong(PriorityLevel::lowestAddress)
-                                .min()
-                                .orElse(Long.MAX_VALUE));
+                : chunkedBodies.lowestAddressFrom(queue.lowestAddress());
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
+import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.timer.Timers;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,8 +28,9 @@ import java.util.zip.CRC32C;
 /// ```
 /// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
 /// [HeldCommands], [ProposalDeduplicator] (since version 5), [HandoffState] (6),
-/// [PreparedTransactions], [CommitDecisions], [SequenceGaps] and whether each queue keeps rejected
-/// publishes (7). The levels of [OverflowedMessages] need version 7 too. Versions 6 and 7 are written
+/// [PreparedTransactions], [CommitDecisions], [SequenceGaps], whether each queue keeps rejected
+/// publishes, and each queue's [StoredAnnotations] (7).
+/// The levels of [OverflowedMessages] need version 7 too. Versions 6 and 7 are written
 /// only if their sections are not empty. In version 3, all blocks but the last have 1,024 entries,
 /// and their numbers are not written.
 ///
@@ -61,7 +64,11 @@ final class QueueSnapshot {
             PublishDeduplicator publishes) {
         if (transactions.hasTwoPhaseState()
                 || publishes.tracksGaps()
-                || queues.stream().anyMatch(queue -> queue.overflowed.isUsed())) {
+                || queues.stream()
+                        .anyMatch(
+                                queue ->
+                                        queue.overflowed.isUsed()
+                                                || !queue.annotations().isEmpty())) {
             return VERSION;
         }
         return handoffs.isEmpty() ? NO_HANDOFFS_VERSION : HANDOFFS_VERSION;
@@ -102,6 +109,7 @@ final class QueueSnapshot {
             transactions.decisions.write(out);
             publishDeduplicator.writeGaps(out);
             queues.values().forEach(queue -> out.put(queue.overflowed.keepsRejected ? 1 : 0));
+            queues.values().forEach(queue -> queue.annotations().write(out));
         }
         out.flush();
     }
@@ -221,6 +229,7 @@ final class QueueSnapshot {
             transactions.decisions.read(in);
             publishDeduplicator.readGaps(in);
             queues.values().forEach(queue -> queue.overflowed.restore(in.getLong() != 0));
+            queues.values().forEach(queue -> queue.annotations().read(in));
         }
     }
 
@@ -272,6 +281,14 @@ final class QueueSnapshot {
                 address, (int) (sizes >>> 32), (int) sizes, in.getLong(), in.getLong());
     }
 
+    /// Reads the output of [Writer#putBytes].
+    static byte[] readBytes(StoredInput in) {
+        int length = StoredLength.check(in.getLong(), 1, in.remaining());
+        byte[] padded = new byte[(length + 7) / 8 * 8];
+        in.get(padded);
+        return Arrays.copyOf(padded, length);
+    }
+
     static long digest(
             Map<Long, QueueState> queues,
             ChunkedBodyIndex chunkedBodies,
@@ -307,6 +324,15 @@ final class QueueSnapshot {
                 flush();
             }
             buffer.putLong(number);
+        }
+
+        /// Writes the length, and the bytes padded to longs.
+        void putBytes(byte[] bytes) {
+            put(bytes.length);
+            ByteBuffer padded = ByteBuffer.allocate((bytes.length + 7) / 8 * 8).put(bytes).rewind();
+            while (padded.hasRemaining()) {
+                put(padded.getLong());
+            }
         }
 
         void flush() {

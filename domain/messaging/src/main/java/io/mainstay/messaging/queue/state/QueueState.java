@@ -26,6 +26,7 @@ public final class QueueState {
 
     private final Set<Integer> priorities = levels.tailMap(0).keySet();
     final OverflowedMessages overflowed;
+    private final StoredAnnotations annotations;
     long messages;
     long bytes;
 
@@ -43,6 +44,7 @@ public final class QueueState {
         this.memory = memory;
         this.chunkedBodies = chunkedBodies;
         this.id = id;
+        this.annotations = new StoredAnnotations(memory);
         this.overflowed = new OverflowedMessages(this, chunkedBodies);
         this.rejectLength = rejectLength;
         this.rejectBytes = rejectBytes;
@@ -50,6 +52,10 @@ public final class QueueState {
 
     public long id() {
         return id;
+    }
+
+    public StoredAnnotations annotations() {
+        return annotations;
     }
 
     public OverflowedMessages overflowed() {
@@ -149,7 +155,27 @@ public final class QueueState {
         bytes += entry.bodyBytes();
     }
 
+    void countReturn(long sequence) {
+        PriorityLevel level = levelOf(sequence);
+        if (contains(sequence)) {
+            level.returnCounts.merge(MessageSequence.number(sequence), 1, Integer::sum);
+        }
+    }
+
+    /// Returns the heap of a queue that a snapshot replaces.
+    void releaseHeap() {
+        levels.values().forEach(PriorityLevel::releaseHeap);
+        annotations.clear();
+    }
+
+    /// Frees the heap and the blocks of a deleted queue.
+    void drop() {
+        levels.values().forEach(PriorityLevel::drop);
+        annotations.clear();
+    }
+
     void settle(long first, long last) {
+        annotations.remove(first, last);
         PriorityLevel level = levelOf(first);
         if (MessageSequence.isRejected(first)) {
             level.settle(first, last);
@@ -182,5 +208,12 @@ public final class QueueState {
                                 level.forEachPayload(
                                         address, address + 1, (_, _) -> found[0] = true));
         return found[0];
+    }
+
+    long lowestAddress() {
+        return levels.values().stream()
+                .mapToLong(PriorityLevel::lowestAddress)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

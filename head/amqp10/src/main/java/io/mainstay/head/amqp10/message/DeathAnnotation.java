@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp10.message;
 
 import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.message.DeathHeaders;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
 
@@ -34,7 +35,11 @@ final class DeathAnnotation {
         fields.put(Symbol.valueOf("reason"), Symbol.valueOf(String.valueOf(death.get("reason"))));
         if (death.get("time") instanceof FieldValue.Timestamp time) {
             fields.put(Symbol.valueOf("first-time"), FieldValues.fromField(time));
-            fields.put(Symbol.valueOf("last-time"), FieldValues.fromField(time));
+            FieldValue.Timestamp last =
+                    death.get(DeathHeaders.LAST_TIME) instanceof FieldValue.Timestamp later
+                            ? later
+                            : time;
+            fields.put(Symbol.valueOf("last-time"), FieldValues.fromField(last));
         }
         if (death.get("original-expiration") instanceof String ttl && ttl.matches("[0-9]{1,10}")) {
             fields.put(
