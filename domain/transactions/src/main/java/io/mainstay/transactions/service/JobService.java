@@ -130,7 +130,7 @@ final class JobService {
                             Result.Kind.INVALID, "The scheduled time is in the past"));
             return;
         }
-        Optional<String> problem = transactions.validate(draft(job, "job"));
+        Optional<String> problem = transactions.proposer().validate(draft(job, "job"));
         if (problem.isPresent() || job.target().isEmpty()) {
             done.accept(
                     new Result.Rejected<>(
@@ -314,25 +314,29 @@ final class JobService {
     /// during an outage collapse into one.
     private void fire(ScheduledJob job, long nowMs) {
         String gid = "job-%s-%d".formatted(QualifiedName.nameOf(job.name()), job.nextMs());
-        transactions.submit(
-                draft(job, gid),
-                SubmitOptions.NONE,
-                outcome -> {
-                    if (outcome instanceof Result.Rejected<GlobalTransaction> rejected
-                            && rejected.kind() != Result.Kind.CONFLICT
-                            && rejected.kind() != Result.Kind.NOT_FOUND) {
-                        LOG.warn(
-                                "Cannot start job {} in namespace {} now: {}",
-                                QualifiedName.nameOf(job.name()),
-                                QualifiedName.namespaceOf(job.name()),
-                                rejected.message());
-                    } else if (!(outcome instanceof Result.Unknown)) {
-                        long next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
-                        submit(
-                                new ScheduledJobCommand.Fired(job.name(), job.nextMs(), gid, next),
-                                true,
-                                ignored -> {});
-                    }
-                });
+        transactions
+                .proposer()
+                .submit(
+                        draft(job, gid),
+                        SubmitOptions.NONE,
+                        outcome -> {
+                            if (outcome instanceof Result.Rejected<GlobalTransaction> rejected
+                                    && rejected.kind() != Result.Kind.CONFLICT
+                                    && rejected.kind() != Result.Kind.NOT_FOUND) {
+                                LOG.warn(
+                                        "Cannot start job {} in namespace {} now: {}",
+                                        QualifiedName.nameOf(job.name()),
+                                        QualifiedName.namespaceOf(job.name()),
+                                        rejected.message());
+                            } else if (!(outcome instanceof Result.Unknown)) {
+                                long next =
+                                        JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
+                                submit(
+                                        new ScheduledJobCommand.Fired(
+                                                job.name(), job.nextMs(), gid, next),
+                                        true,
+                                        ignored -> {});
+                            }
+                        });
     }
 }

@@ -124,7 +124,7 @@ record NamespaceCoordinator(TransactionService service, String namespace)
 
     @Override
     public void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
-        service.prepare(stored(draft), translating(done));
+        service.proposer().prepare(stored(draft), translating(done));
     }
 
     @Override
@@ -132,12 +132,12 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             TransactionDraft draft,
             SubmitOptions options,
             Consumer<Result<GlobalTransaction>> done) {
-        service.submit(stored(draft), options, translating(done));
+        service.proposer().submit(stored(draft), options, translating(done));
     }
 
     @Override
     public void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
-        service.abort(stored(gid), reason, translating(done));
+        service.proposer().abort(stored(gid), reason, translating(done));
     }
 
     @Override
@@ -146,25 +146,25 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             boolean succeeded,
             String result,
             Consumer<Result<GlobalTransaction>> done) {
-        service.finish(stored(gid), succeeded, result, translating(done));
+        service.proposer().finish(stored(gid), succeeded, result, translating(done));
     }
 
     @Override
     public void register(
             String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        service.register(stored(gid), branch, translating(done));
+        service.proposer().register(stored(gid), branch, translating(done));
     }
 
     @Override
     public void addBranch(
             String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        service.addBranch(stored(gid), branch, translating(done));
+        service.proposer().addBranch(stored(gid), branch, translating(done));
     }
 
     @Override
     public void updateBranch(
             String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done) {
-        service.updateBranch(stored(gid), id, payload, translating(done));
+        service.proposer().updateBranch(stored(gid), id, payload, translating(done));
     }
 
     @Override
@@ -173,7 +173,7 @@ record NamespaceCoordinator(TransactionService service, String namespace)
             TransactionStatus status,
             String reason,
             Consumer<Result<GlobalTransaction>> done) {
-        service.reportSaga(stored(gid), status, reason, translating(done));
+        service.proposer().reportSaga(stored(gid), status, reason, translating(done));
     }
 
     @Override
@@ -189,7 +189,7 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     @Override
     public void operate(
             String gid, OperatorRequest request, Consumer<Result<GlobalTransaction>> done) {
-        service.operate(stored(gid), request, translating(done));
+        service.proposer().operate(stored(gid), request, translating(done));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.common.Result;
-import io.mainstay.common.Result.Rejected;
 import io.mainstay.common.memory.MemoryTree;
 import io.mainstay.common.memory.StoreKind;
 import io.mainstay.kernel.blocks.ExpiringMap;
@@ -13,7 +12,6 @@ import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -22,43 +20,21 @@ import io.mainstay.platform.WorkerPool;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.ReconciliationReport;
-import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
-import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.TransactionLimits;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.command.GlobalTransactionCommand;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
-import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
-import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
-import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
-import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionReply;
 import io.mainstay.transactions.state.TransactionMachine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -82,7 +58,6 @@ final class TransactionService {
     private final TransactionLookup lookup;
     private final RowLockService locks;
     private final TransactionConfig config;
-    private final TransactionMemory admission;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final ReplicatedService<TransactionMachine, TransactionReply> service;
     private final Map<Integer, TransactionGroup> groups;
@@ -93,7 +68,7 @@ final class TransactionService {
     private final MessageTopicService topics = new MessageTopicService(callers);
     private final DiscrepancyStore discrepancyStore = new DiscrepancyStore();
     private final IntSupplier formatLevel;
-    private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("transactions");
+    private final TransactionProposer proposer;
     private volatile @Nullable SnowflakeIds idGenerator;
     private volatile @Nullable WorkerPool scanThread;
     private volatile @Nullable ClientRelay clientRelay;
@@ -142,7 +117,12 @@ final class TransactionService {
                                         group,
                                         discrepancyStore.localCount(id),
                                         locks.localUsage(id)));
-        this.admission = new TransactionMemory(memory, statsCache, groups, locks);
+        this.proposer =
+                new TransactionProposer(
+                        this,
+                        service,
+                        callers,
+                        new TransactionMemory(memory, statsCache, groups, locks));
     }
 
     /// Returns the services of jobs, message topics, discrepancies, transactions and row locks.
@@ -186,7 +166,7 @@ final class TransactionService {
 
     /// Starts the periodic work. Call after the [#services] have started.
     void start(ServiceRuntime runtime, PeerRpc rpc, NamespaceQuota.Lookup quotas) {
-        quota = quotas.of("transactions");
+        proposer.setQuota(quotas.of("transactions"));
         jobs.setQuota(quotas.of("jobs"));
         SnowflakeIds ids =
                 new SnowflakeIds(platform.clock()::wallMs, rpc.transport().self(), platform.disk());
@@ -288,142 +268,8 @@ final class TransactionService {
         callers.register(scheme, caller);
     }
 
-    void prepare(TransactionDraft draft, Consumer<Result<GlobalTransaction>> done) {
-        resolve(draft, expanded -> begin(expanded, new Prepare(expanded), false, done), done);
-    }
-
-    void submit(
-            TransactionDraft draft,
-            SubmitOptions options,
-            Consumer<Result<GlobalTransaction>> done) {
-        // A saga is never prepared.
-        if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
-            submit(draft, Submit::new, done);
-        } else if (isFinalized()) {
-            submit(draft, expanded -> new SubmitWithOptions(expanded, options), done);
-        } else {
-            read(draft.gid(), found -> submitAtLevel4(draft, options, found, done));
-        }
-    }
-
-    /// Rejects options that [Submit] would ignore.
-    private void submitAtLevel4(
-            TransactionDraft draft,
-            SubmitOptions options,
-            Result<GlobalTransaction> found,
-            Consumer<Result<GlobalTransaction>> done) {
-        if (!found.isApplied() && !found.isRejectedAs(Result.Kind.NOT_FOUND)) {
-            done.accept(found);
-        } else if (found instanceof Result.Applied(var current)
-                && current.status() == TransactionStatus.PREPARED
-                && !options.merge(current.policy(), draft.policy(), 0).equals(current.policy())) {
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "A delay, headers, request timeout or retry interval that differ from those of the prepare need format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The transaction stays prepared."));
-        } else {
-            submit(draft, Submit::new, done);
-        }
-    }
-
-    private void submit(
-            TransactionDraft draft,
-            Function<TransactionDraft, GlobalTransactionCommand> command,
-            Consumer<Result<GlobalTransaction>> done) {
-        boolean ending = draft.mode().hasRegisteredBranches();
-        resolve(draft, expanded -> begin(expanded, command.apply(expanded), ending, done), done);
-    }
-
-    /// Expands the topics of a new message. An existing message keeps its subscribers, even if the
-    /// topic has changed since.
-    private void resolve(
-            TransactionDraft draft,
-            Consumer<TransactionDraft> onResolved,
-            Consumer<Result<GlobalTransaction>> onRejected) {
-        if (!MessageTopicService.hasTopics(draft)) {
-            onResolved.accept(draft);
-            return;
-        }
-        read(
-                draft.gid(),
-                found -> {
-                    if (found.isRejectedAs(Result.Kind.NOT_FOUND)) {
-                        topics.resolve(draft, onResolved, onRejected);
-                    } else if (found.isApplied()) {
-                        onResolved.accept(draft.withBranches(List.of()));
-                    } else {
-                        onRejected.accept(found);
-                    }
-                });
-    }
-
-    private void begin(
-            TransactionDraft draft,
-            GlobalTransactionCommand command,
-            boolean ending,
-            Consumer<Result<GlobalTransaction>> done) {
-        Optional<String> problem = TransactionValidator.validate(draft, callers);
-        if (problem.isPresent()) {
-            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
-        } else if (ending) {
-            propose(draft.gid(), command, true, done);
-        } else if (admission.checkBegin(draft) instanceof Rejected<GlobalTransaction> full) {
-            done.accept(full);
-        } else {
-            proposeWithinQuota(draft.gid(), command, done);
-        }
-    }
-
-    private void proposeWithinQuota(
-            String gid,
-            GlobalTransactionCommand command,
-            Consumer<Result<GlobalTransaction>> done) {
-        String namespace = QualifiedName.namespaceOf(gid);
-        long limit = quota.limit(namespace);
-        if (limit == NamespaceQuota.UNLIMITED) {
-            propose(gid, command, false, done);
-            return;
-        }
-        var _ =
-                lookup.isNewBeyond(limit, gid)
-                        .whenComplete(
-                                (isBeyond, failure) -> {
-                                    if (failure != null) {
-                                        done.accept(
-                                                new Rejected<>(
-                                                        Result.Kind.UNAVAILABLE,
-                                                        GlobalTransactionCoordinator.messageOf(
-                                                                failure)));
-                                    } else if (isBeyond) {
-                                        done.accept(
-                                                new Rejected<>(
-                                                        Result.Kind.LIMIT,
-                                                        quota.exceededMessage(namespace)));
-                                    } else {
-                                        propose(gid, command, false, done);
-                                    }
-                                });
-    }
-
-    void abort(String gid, String reason, Consumer<Result<GlobalTransaction>> done) {
-        propose(gid, new Abort(gid, reason), true, done);
-    }
-
-    void finish(
-            String gid,
-            boolean succeeded,
-            String result,
-            Consumer<Result<GlobalTransaction>> done) {
-        if (result.length() > TransactionLimits.MAX_RESULT_LENGTH) {
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "Workflow result is too long: %,d characters, above the limit of %,d."
-                                    .formatted(
-                                            result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
-        } else {
-            propose(gid, new Finish(gid, succeeded, result), true, done);
-        }
+    TransactionProposer proposer() {
+        return proposer;
     }
 
     JobService jobs() {
@@ -436,57 +282,6 @@ final class TransactionService {
 
     DiscrepancyStore discrepancyStore() {
         return discrepancyStore;
-    }
-
-    /// Returns an error message if the draft is invalid, regardless of the current state.
-    Optional<String> validate(TransactionDraft draft) {
-        return TransactionValidator.validate(draft, callers);
-    }
-
-    void register(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        Optional<String> problem = TransactionValidator.validate(branch, callers);
-        if (problem.isPresent()) {
-            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
-        } else {
-            propose(gid, new Register(gid, branch), false, done);
-        }
-    }
-
-    void addBranch(String gid, TransactionBranch branch, Consumer<Result<GlobalTransaction>> done) {
-        if (!isFinalized()) {
-            register(gid, branch, done);
-            return;
-        }
-        Optional<String> problem = TransactionValidator.validate(branch, callers);
-        if (problem.isPresent()) {
-            done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
-        } else {
-            proposeGrowth(gid, new AddBranch(gid, branch), done);
-        }
-    }
-
-    void updateBranch(
-            String gid, String id, String payload, Consumer<Result<GlobalTransaction>> done) {
-        proposeGrowth(gid, new UpdateBranch(gid, id, payload), done);
-    }
-
-    private void proposeGrowth(
-            String gid,
-            GlobalTransactionCommand command,
-            Consumer<Result<GlobalTransaction>> done) {
-        if (admission.checkGrowth() instanceof Rejected<GlobalTransaction> full) {
-            done.accept(full);
-        } else {
-            propose(gid, command, false, done);
-        }
-    }
-
-    void reportSaga(
-            String gid,
-            TransactionStatus status,
-            String reason,
-            Consumer<Result<GlobalTransaction>> done) {
-        propose(gid, new ReportSaga(gid, status, reason), true, done);
     }
 
     void read(String gid, Consumer<Result<GlobalTransaction>> done) {
@@ -509,60 +304,6 @@ final class TransactionService {
                                                 found.stream()
                                                         .flatMap(List::stream)
                                                         .collect(Collectors.toSet()))));
-    }
-
-    void operate(String gid, OperatorRequest request, Consumer<Result<GlobalTransaction>> done) {
-        read(
-                gid,
-                found -> {
-                    Optional<String> problem =
-                            found instanceof Result.Applied(var current)
-                                    ? TransactionValidator.validate(
-                                            request, current.auditEntries().size())
-                                    : Optional.empty();
-                    if (!found.isApplied() && !found.isRejectedAs(Result.Kind.NOT_FOUND)) {
-                        done.accept(found);
-                    } else if (problem.isPresent()) {
-                        done.accept(new Rejected<>(Result.Kind.INVALID, problem.get()));
-                    } else {
-                        propose(gid, new Operate(gid, request), true, done);
-                    }
-                });
-    }
-
-    private void propose(
-            String gid,
-            GlobalTransactionCommand command,
-            boolean ending,
-            Consumer<Result<GlobalTransaction>> done) {
-        if (!TransactionLimits.isValidGid(QualifiedName.nameOf(gid))) {
-            done.accept(
-                    new Rejected<>(Result.Kind.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
-            return;
-        }
-
-        int level = GlobalTransactionCommand.CODEC.levelOf(command);
-        if (level >= FormatLevel.V0_3 && !isFinalized()) {
-            // The raft group would reject it too, but with all other commands of its proposal.
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "This operation requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
-            return;
-        }
-        ByteBuffer bytes = GlobalTransactionCommand.CODEC.encode(command);
-        if (bytes.remaining() > TransactionLimits.MAX_BYTES) {
-            done.accept(
-                    new Rejected<>(
-                            Result.Kind.INVALID,
-                            "Transaction is too large: %,d bytes including payloads, above the limit of %,d."
-                                    .formatted(bytes.remaining(), TransactionLimits.MAX_BYTES)));
-            return;
-        }
-        service.write(
-                lookup.groupOf(gid),
-                new EncodedCommand(level, bytes, ending),
-                result -> done.accept(result.flatMap(TransactionReply::toResult)));
     }
 
     TransactionLookup lookup() {

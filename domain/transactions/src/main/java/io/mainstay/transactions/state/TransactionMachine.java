@@ -1,5 +1,7 @@
 package io.mainstay.transactions.state;
 
+import static io.mainstay.transactions.state.BranchCommandApplier.withoutBranches;
+
 import io.mainstay.common.Check;
 import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
@@ -20,7 +22,6 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
@@ -76,6 +77,7 @@ public final class TransactionMachine
     private final BlockStore blocks;
     private final OutcomeArchive archive;
     private final BranchHandoffs handoffs = new BranchHandoffs();
+    private final BranchCommandApplier branches = new BranchCommandApplier(this);
 
     /// Keyed by [GlobalTransaction#dueMs].
     private Timers timers = new Timers(BlockStore.NONE);
@@ -137,11 +139,12 @@ public final class TransactionMachine
             case SubmitWithOptions(TransactionDraft draft, SubmitOptions options) ->
                     submit(draft, options, timeMs);
             case Abort(String gid, String reason) -> abort(gid, reason, timeMs);
-            case Register(String gid, TransactionBranch branch) -> register(gid, branch, timeMs);
+            case Register(String gid, TransactionBranch branch) ->
+                    branches.register(gid, branch, timeMs);
             case AddBranch(String gid, TransactionBranch branch) ->
-                    withoutBranches(addBranch(gid, branch, timeMs));
-            case UpdateBranch update -> withoutBranches(updateBranch(update, timeMs));
-            case ReportSaga report -> reportSaga(report, timeMs);
+                    withoutBranches(branches.addBranch(gid, branch, timeMs));
+            case UpdateBranch update -> withoutBranches(branches.updateBranch(update, timeMs));
+            case ReportSaga report -> branches.reportSaga(report, timeMs);
             case Finish finish -> finish(finish, timeMs);
             case RecordResult recorded -> recordResult(recorded, timeMs);
             case BeginHandoff begin -> beginHandoff(begin, timeMs);
@@ -163,7 +166,7 @@ public final class TransactionMachine
         return archive.hasOutcomesIn(namespace);
     }
 
-    private static Applied<TransactionReply> conflict(GlobalTransaction found, String requested) {
+    static Applied<TransactionReply> conflict(GlobalTransaction found, String requested) {
         return Applied.of(
                 new Conflict(
                         found,
@@ -257,137 +260,6 @@ public final class TransactionMachine
         TransactionTransition transition = new TransactionTransition(found, nowMs);
         transition.abort(reason.isEmpty() ? "its owner aborted it" : reason);
         return complete(transition);
-    }
-
-    private Applied<TransactionReply> register(String gid, TransactionBranch branch, long nowMs) {
-        GlobalTransaction found = find(gid);
-        if (found == null) {
-            return Applied.of(new NotFound());
-        }
-        if (found.status() != TransactionStatus.PREPARED || !found.mode().hasRegisteredBranches()) {
-            return conflict(found, "given another branch");
-        }
-        if (found.branch(branch.id()).isPresent()) {
-            return Applied.of(new Done(found));
-        }
-        int index = found.branches().size();
-        if (index >= TransactionLimits.MAX_BRANCHES) {
-            return conflict(found, "given more than %d branches".formatted(index));
-        }
-        if (found.mode() == TransactionMode.WORKFLOW) {
-            List<TransactionBranch> branches = new ArrayList<>(found.branches());
-            BranchLeg executed = branch.forward();
-            branches.add(
-                    branch.withLegs(
-                            executed.ended(executed.state(), nowMs, executed.problem()),
-                            branch.backward()));
-            return complete(new TransactionTransition(found.withBranches(branches), nowMs));
-        }
-        return append(found, branch, nowMs);
-    }
-
-    /// Appends a branch that is rolled back before the ones that came earlier.
-    private Applied<TransactionReply> append(
-            GlobalTransaction found, TransactionBranch branch, long nowMs) {
-        int index = found.branches().size();
-        List<TransactionBranch> branches = new ArrayList<>(found.branches());
-        branches.add(
-                new TransactionBranch(
-                        branch.id(),
-                        branch.payload(),
-                        index == 0 ? List.of() : List.of(index - 1),
-                        branch.forward(),
-                        branch.backward()));
-        return complete(new TransactionTransition(found.withBranches(branches), nowMs));
-    }
-
-    /// Keeps the size of a reply to another node independent of the number of branches.
-    private static Applied<TransactionReply> withoutBranches(Applied<TransactionReply> applied) {
-        return applied.reply() instanceof Done(var changed)
-                ? new Applied<>(new Done(changed.withBranches(List.of())), applied.effects())
-                : applied;
-    }
-
-    private Applied<TransactionReply> addBranch(String gid, TransactionBranch branch, long nowMs) {
-        GlobalTransaction found = find(gid);
-        if (found == null) {
-            return Applied.of(new NotFound());
-        }
-        // A saga that is being recovered still executes steps.
-        boolean isOpen =
-                found.mode() == TransactionMode.STATE_MACHINE
-                        ? found.hasEngine() && !hasEngineFinished(found)
-                        : found.mode() == TransactionMode.XA
-                                && found.status() == TransactionStatus.PREPARED;
-        if (!isOpen) {
-            return conflict(found, "given another branch");
-        }
-        if (found.branch(branch.id()).isPresent()) {
-            return conflict(found, "given a second branch " + branch.id());
-        }
-        if (found.branches().size() >= TransactionLimits.MAX_ADDED_BRANCHES) {
-            return conflict(
-                    found, "given more than " + TransactionLimits.MAX_ADDED_BRANCHES + " branches");
-        }
-        return append(found, branch, nowMs);
-    }
-
-    private Applied<TransactionReply> updateBranch(UpdateBranch update, long nowMs) {
-        GlobalTransaction found = find(update.gid());
-        if (found == null) {
-            return Applied.of(new NotFound());
-        }
-        TransactionBranch old = found.branch(update.id()).orElse(null);
-        if (old == null || found.hasEnded() || old.forward().isDone() || old.backward().isDone()) {
-            return Applied.of(
-                    new Conflict(
-                            found,
-                            "Transaction %s has no open branch %s"
-                                    .formatted(found.gid(), update.id())));
-        }
-        List<TransactionBranch> branches = new ArrayList<>(found.branches());
-        branches.set(
-                branches.indexOf(old),
-                new TransactionBranch(
-                        old.id(),
-                        update.payload(),
-                        old.predecessors(),
-                        old.forward(),
-                        old.backward()));
-        return complete(new TransactionTransition(found.withBranches(branches), nowMs));
-    }
-
-    private Applied<TransactionReply> reportSaga(ReportSaga report, long nowMs) {
-        GlobalTransaction found = find(report.gid());
-        if (found == null) {
-            return Applied.of(new NotFound());
-        }
-        if (!found.hasEngine() || report.status() == TransactionStatus.PREPARED) {
-            return conflict(found, "reported as a saga that is " + EnumLabels.of(report.status()));
-        }
-        boolean isForward = isForward(report.status());
-        if (hasEngineFinished(found)) {
-            return isForward == isForward(found.status())
-                    ? Applied.of(new Done(found))
-                    : conflict(found, "reported as " + EnumLabels.of(report.status()));
-        }
-        TransactionTransition transition = new TransactionTransition(found, nowMs);
-        transition.onSagaReport(isForward, report.status().isFinal(), report.reason());
-        return complete(transition);
-    }
-
-    private static boolean isForward(TransactionStatus status) {
-        return status == TransactionStatus.SUBMITTED || status == TransactionStatus.SUCCEEDED;
-    }
-
-    /// Whether a saga's direction is final.
-    private static boolean hasEngineFinished(GlobalTransaction saga) {
-        return switch (saga.status()) {
-            case PREPARED -> false;
-            case SUBMITTED -> saga.branches().getFirst().forward().isDone();
-            case ABORTING -> saga.branches().getFirst().backward().isDone();
-            case SUCCEEDED, FAILED -> true;
-        };
     }
 
     private Applied<TransactionReply> finish(Finish finish, long nowMs) {
@@ -493,7 +365,7 @@ public final class TransactionMachine
     }
 
     /// Settles the transition, stores its result, and returns the requested calls as effects.
-    private Applied<TransactionReply> complete(TransactionTransition transition) {
+    Applied<TransactionReply> complete(TransactionTransition transition) {
         GlobalTransaction changed = transition.settle().result();
         GlobalTransaction old = view.put(changed);
         if (old != null && old.dueMs() != Long.MAX_VALUE) {

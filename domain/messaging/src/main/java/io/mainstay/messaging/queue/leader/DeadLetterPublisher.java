@@ -304,7 +304,7 @@ final class DeadLetterPublisher {
                 && lacksJmsDeadLetterQueue()) {
             // The next reject creates the queue again.
             countInFlight(item, -1);
-            queue.release(item.sequence, false);
+            queue.requeuer.release(item.sequence, false);
             dispatcher.markDirty(queue);
             return;
         }

@@ -46,7 +46,7 @@ final class DeliveryLocks {
             queue.recordAck(sequence);
 
         } else if (owner == null) {
-            queue.requeue(sequence, true);
+            queue.requeuer.requeue(sequence, true);
         }
         return true;
     }

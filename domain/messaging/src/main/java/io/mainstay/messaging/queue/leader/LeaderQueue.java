@@ -10,7 +10,6 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.queue.command.MessageSequence;
-import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.BeginHandoff;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
@@ -19,10 +18,8 @@ import io.mainstay.messaging.queue.state.RejectedMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -49,9 +46,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     final DeletionBarrier deletionBarrier;
     final @Nullable DuplicateFilter filter;
 
-    /// The return counts of messages that were requeued under this leader.
-    private final Map<Long, Integer> returnCounts = new HashMap<>();
-
+    final QueueRequeuer requeuer;
     final ConsumerAnnotations annotations;
     private final QueueReadAhead readAhead;
 
@@ -89,6 +84,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         this.leaderSinceMs = dispatcher.nowMs();
         this.expiry = new QueueExpiry(dispatcher, this);
         this.overflow = new QueueOverflow(dispatcher, this, deadLetters);
+        this.requeuer = new QueueRequeuer(this, overflow);
         this.deliveryLoop =
                 new QueueDeliveryLoop(
                         dispatcher, this, consumers, gets, readAhead, expiry, overflow, counters);
@@ -194,7 +190,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (isClosed()) {
             return;
         }
-        returnCounts.remove(sequence);
+        requeuer.forget(sequence);
         readAhead.evict(sequence);
         if (!isDeadLettered) {
             remove(sequence);
@@ -266,7 +262,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                                 new QueuePeek.PeekedEntry(
                                         sequence,
                                         messages.isRedelivered(sequence),
-                                        returnCount(sequence),
+                                        requeuer.returnCount(sequence),
                                         entry(sequence)))
                 .toList();
     }
@@ -310,6 +306,11 @@ final class LeaderQueue extends AbstractLeaderQueue {
             }
         }
         dispatcher.markForFlush(owner.outbox);
+    }
+
+    /// Returns the ready messages of an open queue.
+    ReadyMessages ready() {
+        return Check.present(ready, "queue");
     }
 
     /// Returns the replicated state, which must be open.
@@ -426,13 +427,13 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (isAck) {
             counters.recordAck();
         }
-        returnCounts.remove(sequence);
+        requeuer.forget(sequence);
         return true;
     }
 
     void recordAck(long sequence) {
         counters.recordAck();
-        returnCounts.remove(sequence);
+        requeuer.forget(sequence);
     }
 
     @Override
@@ -450,7 +451,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void onTransactionFailed(long sequence) {
-        requeue(sequence, false);
+        requeuer.requeue(sequence, false);
     }
 
     @Override
@@ -465,67 +466,17 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 recordAck(sequence);
                 remove(sequence);
             }
-            case REQUEUE -> requeue(sequence, owner.hasOptions());
+            case REQUEUE -> requeuer.requeue(sequence, owner.hasOptions());
             case RETURN -> {
                 if (view.type() == QueueView.Type.QUORUM) {
                     annotations.countUnfailedReturn(sequence);
                 }
-                requeue(sequence, false);
+                requeuer.requeue(sequence, false);
             }
-            case RELEASE -> release(sequence, isUnseen);
+            case RELEASE -> requeuer.release(sequence, isUnseen);
             case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
             case REJECT_JMS -> discard(sequence, DeadLetterReason.REJECTED, true, true);
         }
-    }
-
-    private ReadyMessages makeReady(long sequence) {
-        ReadyMessages messages = Check.present(ready, "queue");
-        messages.requeue(sequence);
-        if (scanner() instanceof QueueScanner scanner) {
-            scanner.onRequeued(sequence);
-        }
-        return messages;
-    }
-
-    void release(long sequence, boolean isUnseen) {
-        deletionBarrier.remove(sequence);
-        ReadyMessages messages = makeReady(sequence);
-        if (isUnseen) {
-            messages.markUnseen(sequence);
-        }
-        overflow.dropHeads(messages);
-    }
-
-    /// Makes a delivered message ready again, unless it has exceeded the delivery limit.
-    ///
-    /// @param alwaysCounted whether a classic queue counts the return too
-    void requeue(long sequence, boolean alwaysCounted) {
-        if (isClosed() || locks.contains(sequence)) {
-            return;
-        }
-        ReadyMessages messages = makeReady(sequence);
-        boolean isQuorum = view.type() == QueueView.Type.QUORUM;
-        long limit = isQuorum ? view.settings().deliveryLimit() : -1;
-        if (isQuorum || alwaysCounted) {
-            dispatcher.enqueueCommand(new QueueCommand.Return(view.id(), new long[] {sequence}));
-            int returns = returnCount(sequence) + 1;
-            returnCounts.put(sequence, returns);
-            if (limit >= 0 && returns > limit) {
-                messages.take(sequence);
-                discard(sequence, DeadLetterReason.DELIVERY_LIMIT);
-            }
-        }
-        overflow.dropHeads(messages);
-    }
-
-    /// Returns how often the message was requeued, including returns that are not logged yet.
-    int returnCount(long sequence) {
-        Integer known = returnCounts.get(sequence);
-        return known != null
-                ? known
-                : Check.present(state, "queue")
-                        .levelOf(sequence)
-                        .returnCount(MessageSequence.number(sequence));
     }
 
     @Override
@@ -534,7 +485,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         for (long sequence : unacked.ownedBy(outbox)) {
             DeliveryOwner owner = unacked.ownerOf(sequence);
             unacked.remove(sequence);
-            requeue(sequence, owner != null && owner.hasOptions());
+            requeuer.requeue(sequence, owner != null && owner.hasOptions());
         }
         subscriptions.removeSession(outbox, left);
     }
@@ -575,7 +526,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 sequence != ReadyMessages.NONE;
                 sequence = messages.peek()) {
             messages.take(sequence);
-            returnCounts.remove(sequence);
+            requeuer.forget(sequence);
             remove(sequence);
         }
         readAhead.evictAll();

@@ -165,7 +165,7 @@ final class QueueDeliveryLoop {
     private boolean deliverOne(
             ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
         boolean wasDelivered = messages.isRedelivered(sequence);
-        int returns = queue.returnCount(sequence);
+        int returns = queue.requeuer.returnCount(sequence);
         // Consumers come first: one of them would have the message had it arrived before the
         // basic.get.
         QueueConsumerState consumer =

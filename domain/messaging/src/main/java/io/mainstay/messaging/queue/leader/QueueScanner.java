@@ -308,7 +308,7 @@ final class QueueScanner {
         return new Delivery(
                 sequence,
                 queue.isRedelivered(messages, sequence),
-                queue.returnCount(sequence),
+                queue.requeuer.returnCount(sequence),
                 queue.annotations.applyTo(sequence, message));
     }
 

@@ -78,7 +78,7 @@ final class QueueSubscriptions {
             // Requeue the deliveries that never arrived, before any later message is delivered.
             for (long sequence : unacked.ownedBy(previous)) {
                 unacked.remove(sequence);
-                queue.requeue(sequence, false);
+                queue.requeuer.requeue(sequence, false);
             }
         }
         Result.Rejected<?> rejected = resume.cancelled() ? null : checkExclusive(consumer.spec);

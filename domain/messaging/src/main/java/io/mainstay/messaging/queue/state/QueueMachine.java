@@ -9,7 +9,6 @@ import io.mainstay.kernel.tier.PayloadTier;
 import io.mainstay.kernel.tier.TieredMachine;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.messaging.message.PublishId;
-import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.AbortIfUndecided;
 import io.mainstay.messaging.queue.command.QueueCommand.Annotate;
@@ -410,8 +409,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> reserve(long id, long upTo) {
         QueueState queue = queues.get(id);
         if (queue != null) {
-            PriorityLevel level = queue.levelOf(upTo);
-            level.reserved = Math.max(level.reserved, MessageSequence.number(upTo));
+            queue.reserve(upTo);
             changes.onQueueChanged(id, queue);
         }
         return STORED;
@@ -568,10 +566,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long lowestAddressOf(long owner) {
-        QueueState queue = queues.get(owner);
-        return queue == null
-                ? Long.MAX_VALUE
-                : chunkedBodies.lowestAddressFrom(queue.lowestAddress());
+        return queues.get(owner) instanceof QueueState queue
+                ? queue.lowestAddress()
+                : Long.MAX_VALUE;
     }
 
     @Override

@@ -186,6 +186,11 @@ public final class QueueState {
                 () -> level.settle(MessageSequence.number(first), MessageSequence.number(last)));
     }
 
+    void reserve(long upTo) {
+        PriorityLevel level = levelOf(upTo);
+        level.reserved = Math.max(level.reserved, MessageSequence.number(upTo));
+    }
+
     void truncate(long upTo) {
         PriorityLevel level = levelOf(upTo);
         updateTotals(level, () -> level.truncate(MessageSequence.number(upTo)));
@@ -210,10 +215,12 @@ public final class QueueState {
         return found[0];
     }
 
+    /// Includes the chunks of large messages.
     long lowestAddress() {
-        return levels.values().stream()
-                .mapToLong(PriorityLevel::lowestAddress)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return chunkedBodies.lowestAddressFrom(
+                levels.values().stream()
+                        .mapToLong(PriorityLevel::lowestAddress)
+                        .min()
+                        .orElse(Long.MAX_VALUE));
     }
 }
