@@ -136,6 +136,11 @@ final class SimRemoteSubscription implements DeliveryListener {
             unacked.remove(sequence);
             workload.remoteChecker().onRequeued(queue, sequence);
             consumer.settle(sequence, sequence, Settlement.REQUEUE);
+        } else if (chance < 92) {
+            unacked.remove(sequence);
+            // A reject is as final as an ack.
+            workload.remoteChecker().onAcked(this, queue, sequence);
+            consumer.settle(sequence, sequence, Settlement.REJECT);
         } else {
             // Keep the message unacked and decide again later.
             workload.runAfter(200 * MS, () -> settle(sequence));
